@@ -4,100 +4,94 @@ package io.cairn.apigrpc;
 import io.cairn.grpctls.TlsGate;
 import io.cairn.grpctls.UnixSocket;
 import io.cairn.spi.tls.ListenAddress;
-import io.cairn.spi.transport.TransportOptions;
-import io.grpc.Codec;
-import io.grpc.DecompressorRegistry;
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.InternalProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
-import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.ChannelGroupFuture;
+import io.netty.channel.group.DefaultChannelGroup;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
-/**
- * One address on which clients connect.
- *
- * <p>What a connection speaks is decided before gRPC sees a byte: TLS or plain text by a {@link
- * TlsGate}, then gRPC or HTTP/1.1, which goes to the {@link HttpFrontend} if the distribution has
- * one.
- */
+/** The addresses on which clients connect, and the connections that they have accepted. */
 final class ClientListener {
-
-  /** All headers of a call together; tokens can be long. */
-  private static final int METADATA_BYTES_MAX = 64 * 1024;
-
   private static final int BACKLOG = 1024;
 
-  /**
-   * Compressed requests are understood, but that is not said: it would be a header in every answer.
-   */
-  private static final DecompressorRegistry DECOMPRESSORS =
-      DecompressorRegistry.emptyInstance()
-          .with(Codec.Identity.NONE, false)
-          .with(new Codec.Gzip(), false);
+  private final EventLoops loops;
+  private final TlsGate gate;
+  private final ConnectionLimiter limiter;
+  private final ChannelGroup sockets;
+  private final ChannelGroup connections;
 
-  private ClientListener() {}
-
-  /**
-   * Binds {@code address} and serves {@code services} there.
-   *
-   * @throws IOException if the address cannot be bound
-   */
-  static Server open(
-      ListenAddress address,
-      TlsGate gate,
-      List<ServerServiceDefinition> services,
-      TransportOptions options,
-      int messageBytesMax,
-      EventLoops loops,
-      ConnectionLimiter connections,
-      InternalProtocolNegotiator.ProtocolNegotiator protocols)
-      throws IOException {
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(UnixSocket.bindable(address))
-            .bossEventLoopGroup(loops.acceptors())
-            .workerEventLoopGroup(loops.workers())
-            .channelFactory(() -> connections.limit(loops.newListener(address)))
-            .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
-            .protocolNegotiator(gate.before(protocols, address.security()))
-            .directExecutor()
-            .decompressorRegistry(DECOMPRESSORS)
-            .addServices(services)
-            .fallbackHandlerRegistry(new UnknownMethods(services))
-            .flowControlWindow(RequestFlowControl.STREAM_WINDOW_BYTES)
-            .maxInboundMetadataSize(METADATA_BYTES_MAX)
-            // gRPC would refuse with a text of its own; calls refuse with etcd's. So gRPC lets
-            // somewhat more through, and bounds what a compressed message may become.
-            .maxInboundMessageSize((int) Math.min(2L * messageBytesMax, Integer.MAX_VALUE))
-            .maxConcurrentCallsPerConnection(
-                Math.clamp(options.concurrentStreamsMax(), 1, Integer.MAX_VALUE))
-            .permitKeepAliveTime(options.keepAliveMinMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveWithoutCalls(false);
-    if (options.keepAliveIntervalMillis() > 0) {
-      builder
-          .keepAliveTime(options.keepAliveIntervalMillis(), TimeUnit.MILLISECONDS)
-          .keepAliveTimeout(options.keepAliveTimeoutMillis(), TimeUnit.MILLISECONDS);
-    } else {
-      builder.keepAliveTime(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-    }
-    if (address.socket().isPresent()) {
-      // gRPC sets it for all, and Netty warns of it on each connection that has none.
-      builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
-    }
-    return builder.build().start();
+  ClientListener(EventLoops loops, TlsGate gate, ConnectionLimiter limiter) {
+    this.loops = loops;
+    this.gate = gate;
+    this.limiter = limiter;
+    this.sockets = new DefaultChannelGroup(loops.acceptors().next());
+    // Once closed, it also closes a connection that was accepted in the last moment.
+    this.connections = new DefaultChannelGroup(loops.acceptors().next(), true);
   }
 
-  /** Tells gRPC from HTTP/1.1, if there is a frontend for it. */
-  static InternalProtocolNegotiator.ProtocolNegotiator protocols(
-      @Nullable HttpFrontend frontend, GatewayServices gateway) {
-    InternalProtocolNegotiator.ProtocolNegotiator grpc =
-        HttpConnection.under(InternalProtocolNegotiators.serverPlaintext());
-    return frontend == null || !frontend.sharesAddresses()
-        ? grpc
-        : ProtocolDetector.between(grpc, frontend, gateway);
+  /**
+   * Binds {@code address}, until {@link #close} or the end of the event loops.
+   *
+   * @param protocol makes the handlers of a connection that has passed the {@link TlsGate}
+   * @return the address with its port
+   * @throws IOException naming the address, if it cannot be bound
+   */
+  InetSocketAddress bind(ListenAddress address, Function<Channel, List<ChannelHandler>> protocol)
+      throws IOException {
+    ChannelHandler served =
+        initializer(
+            connection -> protocol.apply(connection).forEach(connection.pipeline()::addLast));
+    ServerBootstrap listener =
+        new ServerBootstrap()
+            .group(loops.acceptors(), loops.workers())
+            .channelFactory(() -> limiter.limit(loops.newListener(address)))
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .childOption(ChannelOption.ALLOCATOR, loops.allocator())
+            .childHandler(
+                initializer(connection -> {
+                  connection.pipeline().addLast(gate.before(served, address.security()));
+                  var _ = connections.add(connection);
+                }));
+    if (address.socket().isEmpty()) {
+      // A client that vanishes while it watches would otherwise keep its connection until there is
+      // an event for it.
+      var _ = listener.childOption(ChannelOption.SO_KEEPALIVE, true);
+    }
+    try {
+      ChannelFuture bound = listener.bind(UnixSocket.bindable(address)).awaitUninterruptibly();
+      if (!bound.isSuccess()) {
+        throw new IOException(bound.cause());
+      }
+      var _ = sockets.add(bound.channel());
+      return UnixSocket.bound(
+          address,
+          bound.channel().localAddress() instanceof InetSocketAddress inet ? inet.getPort() : 0);
+    } catch (IOException e) {
+      throw UnixSocket.failure(address, e);
+    }
+  }
+
+  /** Releases the addresses. Each connection closes when its responses have been sent. */
+  ChannelGroupFuture close() {
+    var _ = sockets.close().awaitUninterruptibly();
+    return connections.close();
+  }
+
+  private static ChannelHandler initializer(Consumer<Channel> action) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(Channel connection) {
+        action.accept(connection);
+      }
+    };
   }
 }

@@ -49,7 +49,7 @@ final class EtcdServices {
 
   private static ServerServiceDefinition kv(KvService kv, CallEnvironment environment) {
     return new ServiceBuilder("etcdserverpb.KV", environment)
-        .unaryOfAnyLength("Range", KvRequests::range, kv::rangeOfAnyLength, Replies::rangeAnswer)
+        .unary("Range", KvRequests::range, kv::rangeOfAnyLength, Replies::rangeAnswer)
         .unary("Put", KvRequests::put, kv::put, Replies::put)
         .unary("DeleteRange", KvRequests::delete, kv::delete, Replies::delete)
         .unary("Txn", KvRequests::txn, kv::txn, Replies::txn)

@@ -3,7 +3,6 @@ package io.cairn.apigrpc;
 
 import io.cairn.apigrpc.wire.MalformedMessage;
 import io.cairn.apigrpc.wire.Reply;
-import io.cairn.grpctls.TlsGate;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
@@ -11,8 +10,6 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.tracing.TracedRequest;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -20,7 +17,6 @@ import io.grpc.Status;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Caller.Call {
-
-  /** By how much the clocks of a client and its call here may differ. */
-  private static final long DEADLINE_MILLIS = 20;
 
   /** Stands in the place of actions once the call has ended. */
   private static final EndAction ENDED = new EndAction(() -> {}, null);
@@ -81,7 +74,8 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   EventLoopCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {
     this.environment = environment;
     this.call = call;
-    this.caller = RequestMetadata.caller(headers, call.getAttributes().get(TlsGate.IDENTITY), this);
+    this.caller =
+        RequestMetadata.caller(headers, call.getAttributes().get(RequestMetadata.IDENTITY), this);
     this.metrics =
         (MethodMetrics) Objects.requireNonNull(call.getMethodDescriptor().getSchemaDescriptor());
     this.begunNanos = metrics.begun();
@@ -160,19 +154,13 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     try {
       close(status);
     } catch (RuntimeException | Error e) {
-      // gRPC has ended a call by itself if an error came while a message was being sent.
       environment.report(e);
     }
   }
 
   /**
-   * Ends the call because a message of {@code bytes} is too long, whether it has arrived or not.
+   * Runs a step of the call that comes from elsewhere than its stream or the queue; on the loop.
    */
-  final void refuseLength(long bytes) {
-    run(() -> close(StatusMapping.messageTooLarge(bytes, environment.messageBytesMax())));
-  }
-
-  /** Runs a step of the call that comes from elsewhere than gRPC or the queue; on the loop. */
   final void run(Runnable step) {
     try {
       step.run();
@@ -200,7 +188,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   /** Ends the call because others need the memory of what {@code client} does not take. */
   final void cutOff(ResponseClient client) {
     run(() -> close(StatusMapping.of(new Reason.ResponsesExhausted())));
-    // After gRPC's own tasks. A status alone would wait in memory behind the response.
+    // A status alone would wait in memory behind the response.
     loop.execute(client::cutOff);
     account().end();
   }
@@ -253,12 +241,8 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     if (closed) {
       return;
     }
-    if (MessageMarshallers.isInflated(message)) {
-      close(StatusMapping.inflatedMessageTooLarge(environment.messageBytesMax()));
-      return;
-    }
     if (message.length() > environment.messageBytesMax()) {
-      refuseLength(message.length());
+      close(StatusMapping.messageTooLarge(message.length(), environment.messageBytesMax()));
       return;
     }
     try {
@@ -335,12 +319,10 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
 
   /**
    * The code of a call that its client has given up. Operators are alerted when many calls exceed
-   * their deadline, and not when many are cancelled. The client's own cancellation may come just
-   * before the deadline as seen from here.
+   * their deadline, and not when many are cancelled.
    */
-  private static Status.Code codeOfUnanswered() {
-    Deadline deadline = Context.current().getDeadline();
-    return deadline != null && deadline.timeRemaining(TimeUnit.MILLISECONDS) < DEADLINE_MILLIS
+  private Status.Code codeOfUnanswered() {
+    return call instanceof GrpcStream stream && stream.isPastDeadline()
         ? Status.Code.DEADLINE_EXCEEDED
         : Status.Code.CANCELLED;
   }

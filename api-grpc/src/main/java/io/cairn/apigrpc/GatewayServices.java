@@ -12,9 +12,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -30,40 +29,28 @@ public final class GatewayServices {
   private final StoreService store;
   private final int messageBytesMax;
   private final RequestMemoryLimiter requests;
-  private final Map<String, ServerMethodDefinition<Bytes, Reply>> methods = new HashMap<>();
+  private final MethodTable methods;
 
   GatewayServices(
       StoreService store, List<ServerServiceDefinition> services, CallEnvironment environment) {
     this.store = store;
     this.messageBytesMax = environment.messageBytesMax();
     this.requests = environment.requests();
-    for (ServerServiceDefinition service : services) {
-      for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-        @SuppressWarnings("unchecked") // All of them come from MessageMarshallers.descriptor.
-        var typed = (ServerMethodDefinition<Bytes, Reply>) method;
-        methods.put(method.getMethodDescriptor().getFullMethodName(), typed);
-      }
-    }
-    replace(
-        "etcdserverpb.Watch/Watch",
+    // Watches and ranges of gRPC clients write to HTTP/2 streams, which these calls do not have: a
+    // range that does not fit into memory waits for it, and is not sent in parts.
+    List<ServerServiceDefinition> all = new ArrayList<>(services);
+    all.add(
         new ServiceBuilder("etcdserverpb.Watch", environment)
             .bidirectional(
                 "Watch",
                 (shared, call, headers) ->
-                    new GatewayWatchCall(store.watch(), shared, call, headers)));
-    replace(
-        "etcdserverpb.KV/Range",
+                    new GatewayWatchCall(store.watch(), shared, call, headers))
+            .build());
+    all.add(
         new ServiceBuilder("etcdserverpb.KV", environment)
-            .unary("Range", KvRequests::range, store.kv()::range, Replies::range));
-  }
-
-  /**
-   * Watches and ranges of gRPC clients write to HTTP/2 streams, which these calls do not have: a
-   * range that does not fit into memory waits for it, and is not sent in parts.
-   */
-  @SuppressWarnings("unchecked") // As above.
-  private void replace(String name, ServiceBuilder service) {
-    methods.put(name, (ServerMethodDefinition<Bytes, Reply>) service.build().getMethod(name));
+            .unary("Range", KvRequests::range, store.kv()::range, Replies::range)
+            .build());
+    this.methods = new MethodTable(all);
   }
 
   /** The store itself, for requests outside etcd's API. */
@@ -78,7 +65,7 @@ public final class GatewayServices {
 
   /** The method with this full name, such as {@code etcdserverpb.KV/Put}; null if not served. */
   public @Nullable ServerMethodDefinition<Bytes, Reply> method(String fullName) {
-    return methods.get(fullName);
+    return methods.find("/" + fullName);
   }
 
   /** The text that etcd's clients get when the store fails with {@code failure}. */
@@ -103,7 +90,6 @@ public final class GatewayServices {
       ServerMethodDefinition<Bytes, Reply> method,
       ServerCall<Bytes, Reply> call,
       Metadata headers) {
-    HttpConnection.leave();
     return method.getServerCallHandler().startCall(call, headers);
   }
 

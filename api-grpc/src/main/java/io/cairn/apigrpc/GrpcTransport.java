@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.http2.Http2Options;
 import io.cairn.grpctls.TlsGate;
-import io.cairn.grpctls.UnixSocket;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
@@ -14,11 +14,10 @@ import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.SecureTransport;
 import io.cairn.spi.transport.TransportOptions;
-import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
-import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.group.ChannelGroupFuture;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.Ticker;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -28,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +46,6 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
           "etcd's v3 API over gRPC",
           List.of(SecureTransport.TLS));
 
-  /** How long stopping waits for connections that were asked to close. */
-  private static final long STOP_MILLIS = 2_000;
-
   private final EventLog log;
   private final GrpcSettings settings;
   private final @Nullable HttpFrontend frontend;
@@ -59,17 +55,8 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
   // Written by start and stop, read by the thread that collects metrics.
   private volatile @Nullable Running running;
 
-  /**
-   * What is there between start and stop.
-   *
-   * @param httpConnections those on addresses for HTTP/1.1 only, of which gRPC's servers do not
-   *     know
-   */
-  private record Running(
-      EventLoops loops,
-      CallEnvironment environment,
-      List<Server> servers,
-      ChannelGroup httpConnections) {}
+  /** What is there between start and stop. */
+  private record Running(EventLoops loops, CallEnvironment environment, ClientListener listener) {}
 
   /** A transport that is not started, and serves gRPC in plain text only. */
   public GrpcTransport(EventLog log, Optional<GrpcSettings> settings) {
@@ -120,75 +107,63 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
             .anyMatch(each -> each.security().offersTls());
     TlsGate gate =
         new TlsGate("client", isSecured ? tls.open(TlsProvider.Role.CLIENT_LISTENER) : null, log);
-    int messageBytesMax =
-        (int) Math.min((long) options.requestBytesMax() + TransportOptions.FRAMING_BYTES, 1 << 30);
-    ResponseMemoryLimiter responses =
-        new ResponseMemoryLimiter(settings.responseBytesMax(), settings.stalledMillis());
-    RequestMemoryLimiter requests =
-        new RequestMemoryLimiter(settings.requestBytesMax(), settings.stalledMillis());
-    WatchMemoryLimiter watches =
-        new WatchMemoryLimiter(settings.responseBytesMax(), Ticker.systemTicker());
-    CallEnvironment environment =
-        new CallEnvironment(
-            log,
-            messageBytesMax,
-            requests,
-            responses,
-            watches,
-            new CallMetrics(options.measuresDurations()),
-            tracer);
+    CallEnvironment environment = environment(options);
     List<ServerServiceDefinition> services = EtcdServices.of(store, environment);
     GatewayServices gateway = new GatewayServices(store, services, environment);
+    Function<Channel, List<ChannelHandler>> protocols =
+        withFrontend(grpc(new MethodTable(services), environment, options), gateway);
     EventLoops loops = EventLoops.start(settings);
-    Running started =
-        new Running(
+    ClientListener listener =
+        new ClientListener(
             loops,
-            environment,
-            new ArrayList<>(),
-            new DefaultChannelGroup(loops.acceptors().next()));
-    running = started;
-    ConnectionLimiter connections =
-        new ConnectionLimiter(options.connectionsMax(), started.loops().acceptors().next(), log);
-    List<InetSocketAddress> bound = new ArrayList<>();
-    for (ListenAddress wanted : addresses) {
-      Server server;
-      try {
-        server =
-            ClientListener.open(
-                wanted,
-                gate,
-                services,
-                options,
-                messageBytesMax,
-                started.loops(),
-                connections,
-                ClientListener.protocols(frontend, gateway));
-      } catch (IOException e) {
-        stop();
-        throw UnixSocket.failure(wanted, e);
+            gate,
+            new ConnectionLimiter(options.connectionsMax(), loops.acceptors().next(), log));
+    running = new Running(loops, environment, listener);
+    try {
+      List<InetSocketAddress> bound = new ArrayList<>();
+      for (ListenAddress wanted : addresses) {
+        bound.add(listener.bind(wanted, protocols));
       }
-      started.servers().add(server);
-      bound.add(UnixSocket.bound(wanted, server.getPort()));
-    }
-    for (Map.Entry<ListenAddress, HttpFrontend> served : httpAddresses.entrySet()) {
-      ListenAddress address = served.getKey();
-      try {
-        // It ends with the event loops.
-        var _ =
-            HttpListener.open(
-                address,
-                gate,
-                served.getValue(),
-                gateway,
-                started.loops(),
-                connections,
-                started.httpConnections());
-      } catch (IOException e) {
-        stop();
-        throw UnixSocket.failure(address, e);
+      for (Map.Entry<ListenAddress, HttpFrontend> http : httpAddresses.entrySet()) {
+        var _ = listener.bind(http.getKey(), _ -> http.getValue().handlers(gateway));
       }
+      return List.copyOf(bound);
+    } catch (IOException e) {
+      stop();
+      throw e;
     }
-    return List.copyOf(bound);
+  }
+
+  private CallEnvironment environment(TransportOptions options) {
+    return new CallEnvironment(
+        log,
+        (int) Math.min((long) options.requestBytesMax() + TransportOptions.FRAMING_BYTES, 1 << 30),
+        new RequestMemoryLimiter(settings.requestBytesMax(), settings.stalledMillis()),
+        new ResponseMemoryLimiter(settings.responseBytesMax(), settings.stalledMillis()),
+        new WatchMemoryLimiter(settings.responseBytesMax(), Ticker.systemTicker()),
+        new CallMetrics(options.measuresDurations()),
+        tracer);
+  }
+
+  private static Function<Channel, List<ChannelHandler>> grpc(
+      MethodTable methods, CallEnvironment environment, TransportOptions options) {
+    Http2Options http2 =
+        new Http2Options(
+            Math.clamp(options.concurrentStreamsMax(), 1, Integer.MAX_VALUE),
+            RequestReader.WINDOW_BYTES,
+            options.keepAliveMinMillis(),
+            options.keepAliveIntervalMillis(),
+            options.keepAliveTimeoutMillis());
+    return connection -> List.of(new GrpcConnection(connection, methods, environment, http2));
+  }
+
+  /** Tells gRPC from HTTP/1.1, if there is a frontend for it. */
+  private Function<Channel, List<ChannelHandler>> withFrontend(
+      Function<Channel, List<ChannelHandler>> grpc, GatewayServices gateway) {
+    HttpFrontend http = frontend;
+    return http == null || !http.sharesAddresses()
+        ? grpc
+        : _ -> List.of(new ProtocolDetector(grpc, _ -> http.handlers(gateway)));
   }
 
   @Override
@@ -205,14 +180,9 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     if (toDrain == null) {
       return;
     }
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    toDrain.servers().forEach(Server::shutdown);
-    // Each closes when the response under way has been sent.
-    ChannelGroupFuture httpEnd = toDrain.httpConnections().close();
+    ChannelGroupFuture end = toDrain.listener().close();
     toDrain.environment().drain();
-    awaitEnd(toDrain.servers(), timeoutMillis);
-    var _ =
-        httpEnd.awaitUninterruptibly(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+    var _ = end.awaitUninterruptibly(timeoutMillis);
   }
 
   @Override
@@ -222,20 +192,6 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
       return;
     }
     running = null;
-    toStop.servers().forEach(Server::shutdownNow);
-    awaitEnd(toStop.servers(), STOP_MILLIS);
     toStop.loops().stop();
-  }
-
-  private static void awaitEnd(List<Server> servers, long timeoutMillis) {
-    long left = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    try {
-      for (Server server : servers) {
-        // Servers end side by side; each may use what the ones before have left over.
-        var _ = server.awaitTermination(left / servers.size(), TimeUnit.NANOSECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

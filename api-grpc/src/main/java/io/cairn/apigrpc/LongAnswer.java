@@ -7,11 +7,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.LongRangeResult;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +26,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("event loop of the connection")
 final class LongAnswer {
 
-  /** The prefix of a message: not compressed, and its length in four bytes. */
-  private static final int PREFIX_BYTES = 5;
-
   private final EventLoopCall call;
-  private final HttpConnection.Stream stream;
+  private final GrpcStream stream;
   private final StreamingSlots.@Nullable Slot slot;
   private final LongRangeResult range;
   private final Reply head;
@@ -64,7 +57,7 @@ final class LongAnswer {
   private boolean writing;
   private @Nullable List<Bytes> part;
 
-  LongAnswer(EventLoopCall call, HttpConnection.Stream stream, LongRangeResult range) {
+  LongAnswer(EventLoopCall call, GrpcStream stream, LongRangeResult range) {
     this.call = call;
     this.stream = stream;
     this.slot = call.account().slot();
@@ -88,7 +81,6 @@ final class LongAnswer {
       slot.sending(() -> call.loop.execute(this::cutOff));
     }
     call.countSent(size());
-    // gRPC writes the headers in a task of the loop, which precedes all later tasks.
     call.sendHeaders();
     ask();
   }
@@ -134,7 +126,7 @@ final class LongAnswer {
     }
     field.writeByte((int) length);
     fill -= FILLER_HEAD;
-    var _ = stream.write(field);
+    stream.http2().write(field, null);
     writeNext();
   }
 
@@ -144,8 +136,8 @@ final class LongAnswer {
     fill -= bytes;
     writing = true;
     stream
-        .write(ZEROS.slice(0, bytes))
-        .addListener(done -> call.run(() -> written((ChannelFuture) done, fill == 0)));
+        .http2()
+        .write(ZEROS.slice(0, bytes), isTaken -> call.run(() -> written(isTaken, fill == 0)));
   }
 
   /** Writes the part that has arrived, unless the previous one is still being written. */
@@ -171,7 +163,7 @@ final class LongAnswer {
     }
     boolean last = left == 0;
     writing = true;
-    stream.write(bytes).addListener(done -> call.run(() -> written((ChannelFuture) done, last)));
+    stream.http2().write(bytes, isTaken -> call.run(() -> written(isTaken, last)));
     if (!last) {
       ask();
     }
@@ -185,30 +177,26 @@ final class LongAnswer {
     }
     ByteBuf bytes =
         stream
+            .http2()
             .allocator()
-            .directBuffer((int) (PREFIX_BYTES + head.size() + fields.size() + tail.size()));
-    try (ByteBufOutputStream out = new ByteBufOutputStream(bytes)) {
-      if (!begun) {
-        begun = true;
-        bytes.writeByte(0).writeInt((int) size());
-        var _ = head.drainTo(out);
-      }
-      var _ = fields.drainTo(out);
-      left -= fields.size();
-      if (left == 0) {
-        var _ = tail.drainTo(out);
-      }
-      return bytes;
-    } catch (IOException e) {
-      bytes.release();
-      throw new UncheckedIOException(e);
+            .directBuffer(
+                (int) (GrpcStream.PREFIX_BYTES + head.size() + fields.size() + tail.size()));
+    if (!begun) {
+      begun = true;
+      head.writeTo(bytes.writeByte(0).writeInt((int) size()));
     }
+    fields.writeTo(bytes);
+    left -= fields.size();
+    if (left == 0) {
+      tail.writeTo(bytes);
+    }
+    return bytes;
   }
 
-  private void written(ChannelFuture done, boolean last) {
+  private void written(boolean isTaken, boolean last) {
     writing = false;
-    if (!done.isSuccess() || call.isClosed()) {
-      // The stream has ended, which gRPC reports to the call.
+    if (!isTaken || call.isClosed()) {
+      // The stream has ended, which it reports to the call.
       return;
     }
     if (slot != null) {

@@ -3,108 +3,49 @@ package io.cairn.apigrpc;
 
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.store.Bytes;
-import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
- * Converts messages for gRPC: a request is its bytes, a response writes itself.
- *
- * <p>Requests are decoded by the call and not here, because gRPC answers exceptions of a marshaller
- * with a status of its own choice.
+ * Describes methods in gRPC's terms. The transports pass messages as they are: a request is its
+ * bytes, which the call decodes, and a response writes itself.
  */
 final class MessageMarshallers {
+  private static final Marshaller<Bytes> REQUEST = new AsBytes<>(Bytes::toByteArray, Bytes::of);
+  private static final Marshaller<Reply> REPLY = new AsBytes<>(Reply::toByteArray, Reply::of);
 
-  /**
-   * Represents a compressed message that cannot be decompressed. One zero byte is never a valid
-   * message, because no field has the number 0, so decoding refuses it.
-   */
-  private static final Bytes UNREADABLE = Bytes.of(new byte[1]);
+  private MessageMarshallers() {}
 
-  /** Represents a compressed message that is too large after decompression. */
-  private static final Bytes INFLATED = Bytes.of(new byte[1]);
+  /** The descriptor of a method, whose calls find their counters in it. */
+  static MethodDescriptor<Bytes, Reply> descriptor(
+      String path, MethodType type, MethodMetrics metrics) {
+    return MethodDescriptor.newBuilder(REQUEST, REPLY)
+        .setType(type)
+        .setFullMethodName(path)
+        .setSchemaDescriptor(metrics)
+        .build();
+  }
 
-  /** Reads requests; {@code bytesMax} is the limit after decompression. */
-  private record RequestMarshaller(int bytesMax) implements Marshaller<Bytes> {
+  private record AsBytes<T>(Function<T, byte[]> encoder, Function<byte[], T> decoder)
+      implements Marshaller<T> {
     @Override
-    public InputStream stream(Bytes value) {
-      throw new UnsupportedOperationException("a server sends no requests");
+    public InputStream stream(T message) {
+      return new ByteArrayInputStream(encoder.apply(message));
     }
 
     @Override
-    public Bytes parse(InputStream stream) {
+    public T parse(InputStream stream) {
       try {
-        return stream instanceof KnownLength ? exactly(stream) : decompressed(stream);
+        return decoder.apply(stream.readAllBytes());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
-
-    // Reads the message into one array of its size, which the slices of its fields share. All of it
-    // is available, because gRPC has assembled it before.
-    private Bytes exactly(InputStream stream) throws IOException {
-      int length = stream.available();
-      byte[] message = new byte[length];
-      int read = stream.readNBytes(message, 0, length);
-      if (read != length) {
-        throw new IllegalStateException("gRPC promised " + length + " bytes, gave " + read);
-      }
-      return Bytes.of(message);
-    }
-
-    // Stops at the first byte beyond the limit.
-    private Bytes decompressed(InputStream stream) {
-      try {
-        byte[] message = stream.readNBytes(bytesMax);
-        return message.length == bytesMax && stream.read() >= 0 ? INFLATED : Bytes.of(message);
-      } catch (IOException | StatusRuntimeException e) {
-        return UNREADABLE;
-      }
-    }
-  }
-
-  private static final Marshaller<Reply> REPLY =
-      new Marshaller<>() {
-        @Override
-        public InputStream stream(Reply value) {
-          return value;
-        }
-
-        @Override
-        public Reply parse(InputStream stream) {
-          throw new UnsupportedOperationException("a server receives no replies");
-        }
-      };
-
-  private MessageMarshallers() {}
-
-  /** Whether {@code message} represents one that is too large after decompression. */
-  @SuppressWarnings(
-      "ReferenceEquality") // Compared by identity, because any client may send the same byte.
-  static boolean isInflated(Bytes message) {
-    return message == INFLATED;
-  }
-
-  /**
-   * The descriptor of a method whose messages are bytes.
-   *
-   * @param requestBytesMax the limit of a compressed request after decompression
-   * @param metrics the counters of the method's calls; null if they are not counted
-   */
-  static MethodDescriptor<Bytes, Reply> descriptor(
-      String path, MethodType type, int requestBytesMax, @Nullable MethodMetrics metrics) {
-    return MethodDescriptor.<Bytes, Reply>newBuilder()
-        .setType(type)
-        .setFullMethodName(path)
-        .setRequestMarshaller(new RequestMarshaller(requestBytesMax))
-        .setResponseMarshaller(REPLY)
-        .setSchemaDescriptor(metrics)
-        .build();
   }
 }

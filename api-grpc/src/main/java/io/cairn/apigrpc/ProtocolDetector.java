@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.http2.Http2Connection;
 import io.cairn.spi.environment.OnLane;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.util.AsciiString;
-import java.util.ArrayList;
+import io.netty.handler.codec.DecoderException;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides by the first bytes of a connection whether it uses gRPC or HTTP/1.1.
@@ -25,51 +29,34 @@ import java.util.List;
 final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private static final byte[] HTTP2 = {'P', 'R', 'I', ' '};
 
-  private final ProtocolNegotiator grpc;
-  private final GrpcHttp2ConnectionHandler http2;
-  private final HttpFrontend frontend;
-  private final GatewayServices services;
-
-  /** The events that gRPC's negotiation waits for; forwarded once the protocol is known. */
-  private final List<Object> events = new ArrayList<>();
-
+  private final Function<Channel, List<ChannelHandler>> grpc;
+  private final Function<Channel, List<ChannelHandler>> http;
   private ByteBuf first = Unpooled.EMPTY_BUFFER;
+  private @Nullable Future<?> timeout;
 
-  private ProtocolDetector(
-      ProtocolNegotiator grpc,
-      GrpcHttp2ConnectionHandler http2,
-      HttpFrontend frontend,
-      GatewayServices services) {
+  /** Replaces itself with the handlers that {@code grpc} or {@code http} make. */
+  ProtocolDetector(
+      Function<Channel, List<ChannelHandler>> grpc, Function<Channel, List<ChannelHandler>> http) {
     this.grpc = grpc;
-    this.http2 = http2;
-    this.frontend = frontend;
-    this.services = services;
-  }
-
-  /** Negotiates gRPC as {@code grpc} does, and passes connections of HTTP/1.1 to the frontend. */
-  static ProtocolNegotiator between(
-      ProtocolNegotiator grpc, HttpFrontend frontend, GatewayServices services) {
-    return new ProtocolNegotiator() {
-      @Override
-      public AsciiString scheme() {
-        return grpc.scheme();
-      }
-
-      @Override
-      public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        return new ProtocolDetector(grpc, http2, frontend, services);
-      }
-
-      @Override
-      public void close() {
-        grpc.close();
-      }
-    };
+    this.http = http;
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    events.add(event);
+  public void handlerAdded(ChannelHandlerContext context) {
+    Runnable close =
+        () -> {
+          var _ = context.close();
+        };
+    timeout =
+        context.executor().schedule(close, Http2Connection.PREFACE_SECONDS_MAX, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (!(cause instanceof IOException || cause instanceof DecoderException)) {
+      context.fireExceptionCaught(cause); // Not just a probe of the port that has gone.
+    }
+    var _ = context.close();
   }
 
   @Override
@@ -83,17 +70,12 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     int known = Math.min(first.readableBytes(), HTTP2.length);
     for (int i = 0; i < known; i++) {
       if (first.getByte(first.readerIndex() + i) != HTTP2[i]) {
-        // The handlers that gRPC has added behind this one hold writes back until they know the
-        // protocol.
-        while (context.pipeline().last() != this) {
-          var _ = context.pipeline().removeLast();
-        }
-        proceed(context, frontend.handlers(services));
+        proceed(context, http.apply(context.channel()));
         return;
       }
     }
     if (known == HTTP2.length) {
-      proceed(context, List.of(grpc.newHandler(http2)));
+      proceed(context, grpc.apply(context.channel()));
     }
   }
 
@@ -109,7 +91,6 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
       pipeline.addAfter(context.name(), null, handler);
     }
     // From this handler on, not from the head: TLS may precede it.
-    events.forEach(context::fireUserEventTriggered);
     context.fireChannelRead(bytes);
     context.fireChannelReadComplete();
     pipeline.remove(this);
@@ -117,6 +98,9 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
     // Not empty only if the connection ended before the protocol was known.
     first.release();
     first = Unpooled.EMPTY_BUFFER;

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Bounds the bytes of large requests, from their first byte on the heap to their response.
  *
  * <p>A large request needs a place. It gets its bytes from the budget, or waits in a queue while
- * its client still holds them; {@link RequestFlowControl} ensures that. So the requests of any
- * number of clients never exceed the budget. If {@link #WAITING_MAX} requests wait already, further
- * ones are refused. Small requests need no places and never wait.
+ * its client still holds them; {@link RequestReader} ensures that. So the requests of any number of
+ * clients never exceed the budget. If {@link #WAITING_MAX} requests wait already, further ones are
+ * refused. Small requests need no places and never wait.
  *
  * <p>The queue is served in order. A request that is larger than the budget is admitted when no
  * other holds any of it.

@@ -3,6 +3,7 @@ package io.cairn.apigrpc;
 
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsIdentity;
+import io.grpc.Attributes;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalMetadata.TrustedAsciiMarshaller;
 import io.grpc.Metadata;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * the usual conversion would hide characters outside ASCII.
  */
 final class RequestMetadata {
+
+  /** The identity in the certificate of a call's connection, if the listener requires one. */
+  static final Attributes.Key<TlsIdentity> IDENTITY = Attributes.Key.create("identity");
 
   private static final String BEARER = "Bearer ";
 

@@ -41,9 +41,6 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
   private final UnaryMethod.Decoder<Q> decoder;
   private final Opening<Q, P> opening;
 
-  /** The way to the client beneath gRPC; null for a client of the {@link HttpFrontend}. */
-  private final HttpConnection.@Nullable Stream stream = HttpConnection.ofCallThatBegins();
-
   private @Nullable Q request;
   private @Nullable Source<P> source;
 
@@ -125,7 +122,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
         if (send(parts.encode(next)) && parts.isLast(next)) {
           closeOk();
         }
-        if (stream != null && hasAccount()) {
+        if (call instanceof GrpcStream stream && hasAccount()) {
           checkThatTakes(stream);
         }
       } else if (asked || !call.isReady()) {

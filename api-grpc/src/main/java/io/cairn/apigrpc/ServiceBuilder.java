@@ -39,31 +39,11 @@ final class ServiceBuilder {
       UnaryMethod.Decoder<Q> decoder,
       UnaryMethod.Invocation<Q, R> invocation,
       UnaryMethod.Encoder<R> encoder) {
-    return unary(name, MethodType.UNARY, new UnaryMethod<>(decoder, invocation, encoder));
-  }
-
-  /**
-   * Adds a method with one request and one response, which may be larger than memory. gRPC treats
-   * it as a stream, because it does not see the message; on the wire there is no difference.
-   */
-  <Q, R> ServiceBuilder unaryOfAnyLength(
-      String name,
-      UnaryMethod.Decoder<Q> decoder,
-      UnaryMethod.Invocation<Q, R> invocation,
-      UnaryMethod.Encoder<R> encoder) {
-    return unary(
-        name, MethodType.SERVER_STREAMING, new UnaryMethod<>(decoder, invocation, encoder));
-  }
-
-  private <Q, R> ServiceBuilder unary(String name, MethodType type, UnaryMethod<Q, R> method) {
+    UnaryMethod<Q, R> method = new UnaryMethod<>(decoder, invocation, encoder);
     return add(
         name,
-        type,
         MethodType.UNARY,
-        (environment, call, headers) ->
-            began(
-                new UnaryCall<>(
-                    method, HttpConnection.ofCallThatBegins(), environment, call, headers)));
+        (environment, call, headers) -> began(new UnaryCall<>(method, environment, call, headers)));
   }
 
   /**
@@ -80,7 +60,7 @@ final class ServiceBuilder {
         name,
         MethodType.UNARY,
         (environment, call, headers) ->
-            endless(environment, began(new UnaryCall<>(method, null, environment, call, headers))));
+            endless(environment, began(new UnaryCall<>(method, environment, call, headers))));
   }
 
   /**
@@ -128,18 +108,7 @@ final class ServiceBuilder {
 
   /** Adds a method whose calls are created by {@code calls}. */
   ServiceBuilder add(String name, MethodType type, CallFactory calls) {
-    return add(name, type, type, calls);
-  }
-
-  /**
-   * Adds a method.
-   *
-   * @param type its type for gRPC here
-   * @param countedType its type for clients, and in metrics
-   */
-  private ServiceBuilder add(
-      String name, MethodType type, MethodType countedType, CallFactory calls) {
-    MethodMetrics metrics = environment.metrics().of(service, name, countedType);
+    MethodMetrics metrics = environment.metrics().of(service, name, type);
     ServerCallHandler<Bytes, Reply> handler =
         (call, headers) -> {
           byte[] apiVersion = RequestMetadata.apiVersion(headers);
@@ -149,15 +118,11 @@ final class ServiceBuilder {
             call.close(refusal, new Metadata());
             return new ServerCall.Listener<>() {};
           }
-          environment.metrics().clients().count(apiVersion, countedType == MethodType.UNARY);
-          EventLoopCall began = calls.begin(environment, call, headers);
-          HttpConnection.began(began);
-          return began;
+          environment.metrics().clients().count(apiVersion, type == MethodType.UNARY);
+          return calls.begin(environment, call, headers);
         };
     definition.addMethod(
-        MessageMarshallers.descriptor(
-            service + "/" + name, type, environment.messageBytesMax(), metrics),
-        handler);
+        MessageMarshallers.descriptor(service + "/" + name, type, metrics), handler);
     return this;
   }
 

@@ -325,7 +325,35 @@ final class StatusMapping {
 
   /** The path of a call is not made of a service and a method. */
   static Status malformedMethodName(String path) {
-    return Status.UNIMPLEMENTED.withDescription("malformed method name: \"/" + path + "\"");
+    return Status.UNIMPLEMENTED.withDescription("malformed method name: \"" + path + "\"");
+  }
+
+  /** A request of HTTP/2 is not one of gRPC. */
+  static Status invalidContentType(String type) {
+    return Status.INVALID_ARGUMENT.withDescription(
+        "invalid gRPC request content-type \"" + type + "\"");
+  }
+
+  /** A call is not a POST. */
+  static Status invalidHttpMethod(String method) {
+    return Status.INTERNAL.withDescription(
+        "a gRPC request needs the method POST, not \"" + method + "\"");
+  }
+
+  /** The header {@code grpc-timeout} is not a time. */
+  static Status malformedTimeout(String text) {
+    return Status.INTERNAL.withDescription("malformed grpc-timeout: \"" + text + "\"");
+  }
+
+  /** The client compresses with something other than gzip. */
+  static Status unknownEncoding(String name) {
+    return Status.UNIMPLEMENTED.withDescription(
+        "grpc: Decompressor is not installed for grpc-encoding \"" + name + "\"");
+  }
+
+  /** The first byte of a message is not one that the call's encoding allows. */
+  static Status unknownMessageFormat(int format) {
+    return Status.INTERNAL.withDescription("grpc: received unexpected payload format " + format);
   }
 
   /** The health of an unknown service was requested. */

@@ -26,9 +26,6 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   private final UnaryMethod<Q, R> method;
 
-  /** The way to the client beneath gRPC; null if there is none, or if all answers are short. */
-  private final HttpConnection.@Nullable Stream stream;
-
   private @Nullable Q request;
 
   /** Of a large request. Set by the loop before the store is asked. */
@@ -52,13 +49,11 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   UnaryCall(
       UnaryMethod<Q, R> method,
-      HttpConnection.@Nullable Stream stream,
       CallEnvironment environment,
       ServerCall<Bytes, Reply> call,
       Metadata headers) {
     super(environment, call, headers);
     this.method = method;
-    this.stream = stream;
   }
 
   @Override
@@ -139,7 +134,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
     R answer = result;
     result = null;
     if (answer instanceof LongRangeResult range) {
-      if (stream == null) {
+      if (!(call instanceof GrpcStream stream)) {
         range.close();
         fail(new StoreException(new Reason.ResponsesExhausted()));
         return;
@@ -182,9 +177,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** Sends a response that takes room until the client has taken it. */
   private void finishLarge(Reply reply) {
     finish(reply);
-    if (stream != null) {
-      checkThatTakes(stream);
-    } else if (call instanceof ResponseClient client) {
+    if (call instanceof ResponseClient client) {
       checkThatTakes(client);
     }
   }

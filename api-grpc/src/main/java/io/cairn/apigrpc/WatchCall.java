@@ -9,7 +9,6 @@ import io.cairn.spi.store.WatchStream;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -35,16 +34,9 @@ final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
       Metadata headers) {
     super(environment, call, headers);
     times = environment.metrics().watches().new StreamTimes();
-    output =
-        new WatchOutput(
-            this,
-            Objects.requireNonNull(HttpConnection.ofCallThatBegins(), "a stream of HTTP/2"),
-            environment.watches(),
-            loop.loop());
+    output = new WatchOutput(this, ((GrpcStream) call).http2(), environment.watches(), loop.loop());
     if (open(watch)) {
-      // gRPC writes the headers in a task of the loop, and they must precede everything else.
       sendHeaders();
-      loop.execute(this::goOn);
       call.request(1);
     }
   }

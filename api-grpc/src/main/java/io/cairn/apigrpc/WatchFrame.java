@@ -16,9 +16,6 @@ import java.util.List;
 @OnLane("event loop of the connection")
 final class WatchFrame {
 
-  /** The prefix of a message: not compressed, and its length in four bytes. */
-  private static final int PREFIX_BYTES = 5;
-
   /** Everything but the events. */
   private final byte[] head;
 
@@ -27,14 +24,14 @@ final class WatchFrame {
 
   WatchFrame(WatchMessage message, List<Bytes> events) {
     byte[] fields = Replies.watchHead(message, StatusMapping::watchCancelReason).toByteArray();
-    head = new byte[PREFIX_BYTES + fields.length];
+    head = new byte[GrpcStream.PREFIX_BYTES + fields.length];
     eventBytes = WatchMemoryLimiter.sizeOf(events);
     ByteBuffer.wrap(head).put((byte) 0).putInt((int) messageBytes()).put(fields);
   }
 
   /** The length of the message, which gRPC bounds by 2 GiB. */
   long messageBytes() {
-    return head.length - PREFIX_BYTES + eventBytes;
+    return head.length - GrpcStream.PREFIX_BYTES + eventBytes;
   }
 
   /** The length of its events. */

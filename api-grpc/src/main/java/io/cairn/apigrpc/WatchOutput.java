@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.http2.ErrorCode;
+import io.cairn.apigrpc.http2.Http2Stream;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WatchMessage;
@@ -13,10 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the messages of one watch stream, one piece after the other.
  *
- * <p>gRPC would take complete messages into its buffers, however slowly the client reads. So they
- * are written beneath it. For a client that does not read, one small piece waits in the network,
- * with its position in the message; {@link WatchMemoryLimiter} decides how long the events of that
- * message stay in memory.
+ * <p>For a client that does not read, one small piece waits in the network, with its position in
+ * the message; {@link WatchMemoryLimiter} decides how long the events of that message stay in
+ * memory.
  */
 @OnLane("event loop of the connection")
 final class WatchOutput {
@@ -34,7 +35,7 @@ final class WatchOutput {
   }
 
   private final Source source;
-  private final HttpConnection.Stream stream;
+  private final Http2Stream stream;
   private final WatchMemoryLimiter limiter;
   private final EventExecutor loop;
 
@@ -53,8 +54,7 @@ final class WatchOutput {
   private boolean reading;
   private boolean broken;
 
-  WatchOutput(
-      Source source, HttpConnection.Stream stream, WatchMemoryLimiter limiter, EventExecutor loop) {
+  WatchOutput(Source source, Http2Stream stream, WatchMemoryLimiter limiter, EventExecutor loop) {
     this.source = source;
     this.stream = stream;
     this.limiter = limiter;
@@ -77,10 +77,10 @@ final class WatchOutput {
    * @return false if nothing can be written now; the source is called when that changes
    */
   boolean begin() {
-    if (writing || reading || !stream.isHeadersSent()) {
+    if (writing || reading) {
       return false;
     }
-    int window = Math.max(stream.window(), WatchMemoryLimiter.PIECE_BYTES_MIN);
+    int window = Math.max(stream.sendWindow(), WatchMemoryLimiter.PIECE_BYTES_MIN);
     pieceBytesMax = Math.min(limiter.nextPieceBytes(), window);
     WatchFrame frame = rest;
     WatchMemoryLimiter.Events kept = events;
@@ -146,13 +146,13 @@ final class WatchOutput {
     int bytes = filled.readableBytes();
     writing = true;
     limiter.addPiece(bytes);
-    stream.write(filled).addListener(done -> written(bytes, done.isSuccess()));
+    stream.write(filled, taken -> written(bytes, taken));
   }
 
   private void written(int bytes, boolean taken) {
     limiter.addPiece(-bytes);
     writing = false;
-    if (taken) { // Otherwise the stream has ended, which gRPC reports to the call.
+    if (taken) { // Otherwise the stream has ended, which it reports to the call.
       source.goOn();
     }
   }
@@ -183,7 +183,7 @@ final class WatchOutput {
   void end() {
     if (rest != null) {
       rest = null;
-      loop.execute(stream::refuse);
+      stream.reset(ErrorCode.REFUSED_STREAM);
     }
     release();
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
+import io.cairn.apigrpc.GrpcTimeout;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -11,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,6 @@ final class GatewayHeaders {
 
   /** Names that gRPC accepts; those of binary values end in {@code -bin}. */
   private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+(?<!-bin)");
-
-  private static final Pattern TIMEOUT = Pattern.compile("(\\d{1,8})([HMSmun])");
 
   private GatewayHeaders() {}
 
@@ -105,20 +104,10 @@ final class GatewayHeaders {
     if (text.isEmpty()) {
       return 0;
     }
-    Matcher timeout = TIMEOUT.matcher(text);
-    if (!timeout.matches()) {
+    long nanos = GrpcTimeout.parseNanos(text);
+    if (nanos == GrpcTimeout.MALFORMED) {
       throw new ApiError.Failure(ApiError.malformed("invalid grpc-timeout: " + text));
     }
-    long count = Long.parseLong(timeout.group(1));
-    long millis =
-        switch (timeout.group(2)) {
-          case "H" -> count * 3_600_000;
-          case "M" -> count * 60_000;
-          case "S" -> count * 1_000;
-          case "m" -> count;
-          case "u" -> count / 1_000;
-          default -> count / 1_000_000;
-        };
-    return Math.max(1, millis);
+    return Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 }

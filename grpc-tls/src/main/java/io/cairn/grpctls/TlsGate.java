@@ -5,7 +5,6 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
-import io.grpc.Attributes;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
@@ -16,6 +15,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
+import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
@@ -33,9 +33,8 @@ import org.jspecify.annotations.Nullable;
  * text as their address requires, and closes the others with a line in the log.
  */
 public final class TlsGate {
-  /** The client identity of a connection, if the listener authenticates clients by certificate. */
-  public static final Attributes.Key<TlsIdentity> IDENTITY =
-      Attributes.Key.create("io.cairn.grpctls.identity");
+  /** Set by the handshake, before the next handler is added. */
+  static final AttributeKey<TlsIdentity> IDENTITY = AttributeKey.valueOf(TlsGate.class, "identity");
 
   /** The first byte of a TLS connection. */
   private static final int HANDSHAKE_RECORD = 0x16;
@@ -93,6 +92,11 @@ public final class TlsGate {
         inner.close();
       }
     };
+  }
+
+  /** The client of a connection that has passed; null unless a certificate authenticates it. */
+  public static @Nullable TlsIdentity identityOf(Channel connection) {
+    return connection.attr(IDENTITY).get();
   }
 
   private void reject(ChannelHandlerContext connection, String reason) {

@@ -2,8 +2,6 @@
 package io.cairn.grpctls;
 
 import io.cairn.spi.tls.TlsEngines;
-import io.grpc.Attributes;
-import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -105,17 +103,14 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void finish(ChannelHandlerContext context) {
-    Attributes.Builder attributes =
-        InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder();
     // Before anything else: it fails if the certificate cannot be read.
     engines
         .identify(tls.engine().getSession())
-        .ifPresent(identity -> attributes.set(TlsGate.IDENTITY, identity));
+        .ifPresent(context.channel().attr(TlsGate.IDENTITY)::set);
     isOver = true;
     outcome.succeeded(context.channel());
     context.pipeline().replace(this, null, next);
-    context.fireUserEventTriggered(
-        InternalProtocolNegotiationEvent.withAttributes(negotiation, attributes.build()));
+    context.fireUserEventTriggered(negotiation);
   }
 
   private void fail(ChannelHandlerContext context, Throwable cause) {

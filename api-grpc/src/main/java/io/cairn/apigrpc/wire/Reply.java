@@ -3,13 +3,8 @@ package io.cairn.apigrpc.wire;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> One at a time.
  */
-public final class Reply extends InputStream implements Drainable, KnownLength {
+public final class Reply {
 
   /**
    * Slices up to this size are copied, which is cheaper than to reference them and write them
@@ -47,11 +42,6 @@ public final class Reply extends InputStream implements Drainable, KnownLength {
 
   private int sliceCount;
   private long sliceBytes;
-
-  /** Only for readers that do not support draining. */
-  private @Nullable InputStream copy;
-
-  private boolean drained;
 
   private static final int[] NONE = {};
 
@@ -183,68 +173,31 @@ public final class Reply extends InputStream implements Drainable, KnownLength {
   }
 
   /** Copies the whole message to {@code target}, each byte once. */
-  @Override
-  public int drainTo(OutputStream target) throws IOException {
-    int size = available();
-    drained = true;
+  public void writeTo(ByteBuf target) {
     int at = head;
     @Nullable Bytes[] all = slices;
     if (all != null) {
       for (int i = sliceCount - 1; i >= 0; i--) {
         int until = own.length - follows[i];
         if (until > at) {
-          target.write(own, at, until - at);
+          target.writeBytes(own, at, until - at);
           at = until;
         }
         Bytes slice = all[i];
         if (slice != null) {
-          target.write(slice.array(), slice.offset(), slice.length());
+          target.writeBytes(slice.array(), slice.offset(), slice.length());
         }
       }
     }
     if (own.length > at) {
-      target.write(own, at, own.length - at);
+      target.writeBytes(own, at, own.length - at);
     }
-    return size;
-  }
-
-  /** The bytes not read yet; the caller has made sure that {@link #size} fits an {@code int}. */
-  @Override
-  public int available() throws IOException {
-    if (copy != null) {
-      return copy.available();
-    }
-    return drained ? 0 : Math.toIntExact(size());
-  }
-
-  @Override
-  public int read() throws IOException {
-    return readable().read();
-  }
-
-  @Override
-  public int read(byte[] target, int offset, int length) throws IOException {
-    return readable().read(target, offset, length);
   }
 
   /** The message in one array. */
   public byte[] toByteArray() {
-    try {
-      ByteArrayOutputStream out = new ByteArrayOutputStream(available());
-      var _ = drainTo(out);
-      drained = false;
-      return out.toByteArray();
-    } catch (IOException e) {
-      throw new AssertionError("a byte array takes everything", e);
-    }
-  }
-
-  private InputStream readable() {
-    InputStream stream = copy;
-    if (stream == null) {
-      stream = new ByteArrayInputStream(drained ? new byte[0] : toByteArray());
-      copy = stream;
-    }
-    return stream;
+    byte[] message = new byte[Math.toIntExact(size())];
+    writeTo(Unpooled.wrappedBuffer(message).clear());
+    return message;
   }
 }

@@ -25,7 +25,6 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.TxnResult;
 import io.cairn.spi.store.WatchMessage;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -43,7 +42,7 @@ final class RepliesTest {
 
   @ParameterizedTest
   @FieldSource("COUNTS")
-  void rangeOfAnyNumberOfKeys(int count) throws IOException {
+  void rangeOfAnyNumberOfKeys(int count) {
     List<KeyValue> kvs = kvs(count);
     RangeResult result = new RangeResult(HEADER, encoded(kvs), count == 3, count + 5L);
 
@@ -60,7 +59,7 @@ final class RepliesTest {
   }
 
   @Test
-  void onlyTheLastPartOfAStreamHasAHeader() throws IOException {
+  void onlyTheLastPartOfAStreamHasAHeader() {
     List<KeyValue> kvs = kvs(4);
     RangeResult result = new RangeResult(HEADER, encoded(kvs), true, 9);
 
@@ -75,7 +74,7 @@ final class RepliesTest {
   }
 
   @Test
-  void putWithAndWithoutThePreviousKeyValue() throws IOException {
+  void putWithAndWithoutThePreviousKeyValue() {
     KeyValue kv = kv(1, 300);
 
     assertWrites(
@@ -87,7 +86,7 @@ final class RepliesTest {
   }
 
   @Test
-  void deletionWithPreviousKeyValues() throws IOException {
+  void deletionWithPreviousKeyValues() {
     List<KeyValue> kvs = kvs(3);
 
     Reply reply = Replies.delete(new DeleteResult(HEADER, 3, encoded(kvs)));
@@ -103,7 +102,7 @@ final class RepliesTest {
   }
 
   @Test
-  void transactionsNestAndKeepEmptyHeaders() throws IOException {
+  void transactionsNestAndKeepEmptyHeaders() {
     List<KeyValue> kvs = kvs(2);
     io.cairn.spi.store.ResponseHeader inner = io.cairn.spi.store.ResponseHeader.ofRevision(8);
     io.cairn.spi.store.ResponseHeader none = io.cairn.spi.store.ResponseHeader.ofRevision(0);
@@ -156,7 +155,7 @@ final class RepliesTest {
   }
 
   @Test
-  void watchMessagesOfEveryKind() throws IOException {
+  void watchMessagesOfEveryKind() {
     List<Event> events = new ArrayList<>();
     ByteArrayOutputStream run = new ByteArrayOutputStream();
     for (int i = 0; i < 5; i++) {
@@ -195,18 +194,6 @@ final class RepliesTest {
         base.clone().setCanceled(true).setCompactRevision(77).build().toByteArray());
   }
 
-  @Test
-  void replyCanBeReadAsAStreamToo() throws IOException {
-    Reply reply = Replies.range(new RangeResult(HEADER, encoded(kvs(3)), false, 3));
-
-    byte[] read = reply.readAllBytes();
-
-    RangeResponse wanted =
-        RangeResponse.newBuilder().setHeader(header()).addAllKvs(kvs(3)).setCount(3).build();
-    assertThat(read).isEqualTo(wanted.toByteArray());
-    assertThat(reply.available()).isZero();
-  }
-
   private static Reply watch(WatchMessage message) {
     Reply head = Replies.watchHead(message, reason -> reason.getClass().getSimpleName());
     ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -217,16 +204,10 @@ final class RepliesTest {
     return Reply.of(all.toByteArray());
   }
 
-  /** The announced size and the bytes are correct, and nothing is left to read. */
-  private static void assertWrites(Reply reply, byte[] wanted) throws IOException {
-    assertThat(reply.available()).isEqualTo(wanted.length);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-
-    int drained = reply.drainTo(out);
-
-    assertThat(out.toByteArray()).isEqualTo(wanted);
-    assertThat(drained).isEqualTo(wanted.length);
-    assertThat(reply.available()).isZero();
+  /** The announced size and the bytes are correct. */
+  private static void assertWrites(Reply reply, byte[] wanted) {
+    assertThat(reply.size()).isEqualTo(wanted.length);
+    assertThat(reply.toByteArray()).isEqualTo(wanted);
   }
 
   private static ResponseHeader header() {

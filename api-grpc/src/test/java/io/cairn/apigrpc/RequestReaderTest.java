@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Large requests over a socket, with a budget for one. */
-final class RequestFlowControlTest {
+final class RequestReaderTest {
 
   private static final int LARGE = 600_000;
   private static final int SMALL = 10_000;
@@ -245,8 +245,7 @@ final class RequestFlowControlTest {
         assertThat(watchers.nextRequest()).isInstanceOf(io.cairn.spi.store.WatchRequest.class);
       }
 
-      assertThat(watch.window())
-          .isBetween(1L, (long) RequestFlowControl.STREAM_WINDOW_BYTES + message.length);
+      assertThat(watch.window()).isBetween(1L, (long) RequestReader.WINDOW_BYTES + message.length);
     }
   }
 

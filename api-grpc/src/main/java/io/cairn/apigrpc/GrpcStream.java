@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc;
+
+import io.cairn.apigrpc.http2.ErrorCode;
+import io.cairn.apigrpc.http2.Http2Stream;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries one call over an HTTP/2 stream. The services send no metadata of their own.
+ *
+ * <p>Messages that need not be in memory at once bypass {@link #sendMessage}: they are written to
+ * {@link #http2} part by part, between the headers and the trailers.
+ */
+@OnLane("event loop of the connection")
+final class GrpcStream extends ServerCall<Bytes, Reply>
+    implements Http2Stream.Listener, ResponseClient {
+  /** What precedes a message: whether it is compressed, and its length in four bytes. */
+  static final int PREFIX_BYTES = 5;
+
+  /** By how much the clocks of a client and its call here may differ. */
+  private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final Http2Stream stream;
+  private final ServerMethodDefinition<Bytes, Reply> method;
+  private final Attributes attributes;
+
+  // Both null while the call is being created, and if it was refused before.
+  private @Nullable EventLoopCall call;
+  private @Nullable RequestReader requests;
+
+  private CallDeadlines.@Nullable Entry deadline;
+  private int requestedAtStart;
+  private boolean areHeadersSent;
+  private boolean isClosed;
+  private boolean isCancelled;
+
+  GrpcStream(
+      Http2Stream stream, ServerMethodDefinition<Bytes, Reply> method, Attributes attributes) {
+    this.stream = stream;
+    this.method = method;
+    this.attributes = attributes;
+  }
+
+  /** Creates the call. */
+  void start(RequestHeaders headers, CallDeadlines deadlines) {
+    stream.listen(this);
+    Listener<Bytes> begun = method.getServerCallHandler().startCall(this, headers.metadata());
+    if (isClosed) {
+      begun.onComplete();
+      return;
+    }
+    call = (EventLoopCall) begun;
+    requests = new RequestReader(stream, call, headers.isGzip(), requestedAtStart);
+    if (headers.hasTimeout()) {
+      deadline = deadlines.add(headers.timeoutNanos(), () -> stream.reset(ErrorCode.CANCEL));
+    }
+  }
+
+  Http2Stream http2() {
+    return stream;
+  }
+
+  /** Whether the deadline has passed. The client's cancellation may arrive just before it. */
+  boolean isPastDeadline() {
+    return deadline != null && deadline.remainingNanos() < DEADLINE_NANOS;
+  }
+
+  @Override
+  public void received(Bytes data, boolean isLast) {
+    Objects.requireNonNull(requests).received(data, isLast);
+  }
+
+  @Override
+  public void writable() {
+    Objects.requireNonNull(call).onReady();
+  }
+
+  @Override
+  public void closed(boolean isComplete) {
+    isClosed = true;
+    isCancelled = !isComplete;
+    if (deadline != null) {
+      deadline.remove();
+    }
+    if (call == null || requests == null) {
+      return;
+    }
+    requests.close();
+    if (isComplete) {
+      call.onComplete();
+    } else {
+      call.onCancel();
+    }
+  }
+
+  @Override
+  public void request(int count) {
+    if (requests == null) {
+      requestedAtStart += count;
+    } else {
+      requests.request(count);
+    }
+  }
+
+  @Override
+  public void sendHeaders(Metadata none) {
+    stream.writeHeaders(ResponseHeaders.HEADERS);
+    areHeadersSent = true;
+  }
+
+  @Override
+  public void sendMessage(Reply message) {
+    int bytes = Math.toIntExact(PREFIX_BYTES + message.size());
+    ByteBuf shared = stream.tryWrite(bytes);
+    ByteBuf target = shared != null ? shared : stream.allocator().directBuffer(bytes);
+    message.writeTo(target.writeByte(0).writeInt(bytes - PREFIX_BYTES));
+    if (shared == null) {
+      stream.write(target, null);
+    }
+  }
+
+  @Override
+  public void close(Status status, Metadata none) {
+    if (requests != null) {
+      requests.close(); // The trailers may have to wait for the client.
+    }
+    stream.writeTrailers(
+        areHeadersSent ? ResponseHeaders.trailers(status) : ResponseHeaders.trailersOnly(status));
+  }
+
+  @Override
+  public boolean isReady() {
+    return stream.isWritable();
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isCancelled;
+  }
+
+  @Override
+  public Attributes getAttributes() {
+    return attributes;
+  }
+
+  @Override
+  public MethodDescriptor<Bytes, Reply> getMethodDescriptor() {
+    return method.getMethodDescriptor();
+  }
+
+  @Override
+  public long takenBytes() {
+    return stream.sentBytes();
+  }
+
+  @Override
+  public void cutOff() {
+    stream.reset(ErrorCode.ENHANCE_YOUR_CALM);
+  }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc;
+
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The served methods, by the paths of their requests. */
+@ThreadSafe
+final class MethodTable {
+  private final Map<String, ServerMethodDefinition<Bytes, Reply>> methods = new HashMap<>();
+  private final Set<String> services = new HashSet<>();
+
+  /** Of two methods with one name, the later one is served. */
+  MethodTable(List<ServerServiceDefinition> served) {
+    for (ServerServiceDefinition service : served) {
+      services.add(service.getServiceDescriptor().getName());
+      for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+        @SuppressWarnings("unchecked") // All of them come from ServiceBuilder.
+        var typed = (ServerMethodDefinition<Bytes, Reply>) method;
+        methods.put("/" + method.getMethodDescriptor().getFullMethodName(), typed);
+      }
+    }
+  }
+
+  /** The method at a path such as {@code /etcdserverpb.KV/Put}. */
+  @Nullable ServerMethodDefinition<Bytes, Reply> find(String path) {
+    return methods.get(path);
+  }
+
+  /** Why there is no method at {@code path}, in the words of etcd's server. */
+  Status refusalOf(String path) {
+    int slash = path.lastIndexOf('/');
+    if (slash <= 0 || !path.startsWith("/")) {
+      return StatusMapping.malformedMethodName(path);
+    }
+    String service = path.substring(1, slash);
+    return services.contains(service)
+        ? StatusMapping.unknownMethod(service, path.substring(slash + 1))
+        : StatusMapping.unknownService(service);
+  }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cairn.apigrpc.http2.HeaderBlock;
+import io.cairn.apigrpc.http2.HeaderField;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The headers of a gRPC request, divided into those of the protocol and the call's metadata. */
+final class RequestHeaders {
+  private static final String GRPC = ResponseHeaders.CONTENT_TYPE;
+  private static final byte[][] NONE = {};
+
+  private String method = "";
+  private String path = "";
+  private String contentType = "";
+  private String encoding = "identity";
+  private @Nullable String timeout;
+  private long timeoutNanos;
+
+  /** Names and values in turn. */
+  private byte[][] metadata = NONE;
+
+  private int metadataLength;
+
+  private RequestHeaders() {}
+
+  /** Null if {@code fields} are not a request of HTTP/2 (RFC 9113, 8.3). */
+  static @Nullable RequestHeaders parse(List<HeaderField> fields) {
+    RequestHeaders headers = new RequestHeaders();
+    for (int i = 0; i < fields.size(); i++) {
+      HeaderField field = fields.get(i);
+      if (!headers.add(field.name(), field.value())) {
+        return null;
+      }
+    }
+    return headers.method.isEmpty() || headers.path.isEmpty() ? null : headers;
+  }
+
+  /** The response if this is not a request of gRPC that the server understands; else null. */
+  @Nullable HeaderBlock refusal() {
+    if (!isGrpc(contentType)) {
+      return ResponseHeaders.trailersOnly(415, StatusMapping.invalidContentType(contentType));
+    }
+    if (!method.equals("POST")) {
+      return ResponseHeaders.trailersOnly(405, StatusMapping.invalidHttpMethod(method));
+    }
+    if (timeout != null && timeoutNanos == GrpcTimeout.MALFORMED) {
+      return ResponseHeaders.trailersOnly(400, StatusMapping.malformedTimeout(timeout));
+    }
+    if (!encoding.equals("identity") && !isGzip()) {
+      return ResponseHeaders.trailersOnly(StatusMapping.unknownEncoding(encoding));
+    }
+    return null;
+  }
+
+  String path() {
+    return path;
+  }
+
+  /** Whether messages may be compressed. */
+  boolean isGzip() {
+    return encoding.equals("gzip");
+  }
+
+  boolean hasTimeout() {
+    return timeout != null;
+  }
+
+  long timeoutNanos() {
+    return timeoutNanos;
+  }
+
+  Metadata metadata() {
+    return InternalMetadata.newMetadata(metadataLength / 2, metadata);
+  }
+
+  /** Returns whether a request may have the field. */
+  private boolean add(String name, String value) {
+    boolean isValid = true;
+    switch (name) {
+      case ":method" -> {
+        isValid = method.isEmpty();
+        method = value;
+      }
+      case ":path" -> {
+        isValid = path.isEmpty();
+        path = value;
+      }
+      case "content-type" -> contentType = value;
+      case "grpc-encoding" -> encoding = value;
+      case "grpc-timeout" -> {
+        timeout = value;
+        timeoutNanos = GrpcTimeout.parseNanos(value);
+      }
+      case ":scheme", ":authority", "te", "user-agent", "grpc-accept-encoding" -> {
+        // Every call has them, and no service reads them.
+      }
+      case "", "connection" -> isValid = false;
+      default -> {
+        isValid = name.charAt(0) != ':';
+        addMetadata(name, value);
+      }
+    }
+    return isValid;
+  }
+
+  private void addMetadata(String name, String value) {
+    if (metadataLength == metadata.length) {
+      metadata = Arrays.copyOf(metadata, Math.max(6, 2 * metadataLength));
+    }
+    metadata[metadataLength++] = name.getBytes(ISO_8859_1);
+    metadata[metadataLength++] = value.getBytes(ISO_8859_1);
+  }
+
+  private static boolean isGrpc(String type) {
+    return type.equalsIgnoreCase(GRPC)
+        || (type.regionMatches(true, 0, GRPC, 0, GRPC.length())
+            && "+;".indexOf(type.charAt(GRPC.length())) >= 0);
+  }
+}
