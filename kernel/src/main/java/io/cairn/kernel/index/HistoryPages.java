@@ -2,7 +2,6 @@
 package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.InvariantViolation;
-import java.lang.foreign.MemorySegment;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,20 +51,20 @@ final class HistoryPages {
     if (filled == PER_PAGE) {
       turnPage();
     }
-    MemorySegment s = slab.segment(filling);
+    PageMemory s = slab.memory(filling);
     long b = PageSlab.base(filling);
     long at = b + (long) filled * RECORD;
-    s.set(Page.U64, at + AT_MAIN, main);
-    s.set(Page.U64, at + AT_CREATE, create);
-    s.set(Page.U64, at + AT_VERSION, version);
-    s.set(Page.U32, at + AT_SUB, sub);
-    s.set(Page.U32, at + AT_LINK, link);
+    s.setLong(at + AT_MAIN, main);
+    s.setLong(at + AT_CREATE, create);
+    s.setLong(at + AT_VERSION, version);
+    s.setInt(at + AT_SUB, sub);
+    s.setInt(at + AT_LINK, link);
     setJump(s, at, link);
-    s.set(Page.U16, b + AT_USED, (short) (s.get(Page.U16, b + AT_USED) + 1));
+    s.setShort(b + AT_USED, (short) (s.getShort(b + AT_USED) + 1));
     return filling << SLOT_BITS | filled++;
   }
 
-  private void setJump(MemorySegment s, long at, int link) {
+  private void setJump(PageMemory s, long at, int link) {
     int jump = link;
     int span = 1;
     if (link != 0) {
@@ -75,16 +74,16 @@ final class HistoryPages {
         span = 1 + 2 * span(slab, link);
       }
     }
-    s.set(Page.U32, at + AT_JUMP, jump);
-    s.set(Page.U32, at + AT_SPAN, span);
-    s.set(Page.U64, at + AT_JUMP_MAIN, jump == 0 ? 0 : main(slab, jump));
+    s.setInt(at + AT_JUMP, jump);
+    s.setInt(at + AT_SPAN, span);
+    s.setLong(at + AT_JUMP_MAIN, jump == 0 ? 0 : main(slab, jump));
   }
 
   private void turnPage() {
     seal();
     filling = slab.allocate();
     filled = 0;
-    slab.segment(filling).set(Page.U64, PageSlab.base(filling) + AT_USED, 0);
+    slab.memory(filling).setLong(PageSlab.base(filling) + AT_USED, 0);
   }
 
   /**
@@ -110,7 +109,7 @@ final class HistoryPages {
     int page = id >>> SLOT_BITS;
     int used = used(slab, page) - 1;
     InvariantViolation.check(used >= 0, "a history record was released twice");
-    slab.segment(page).set(Page.U16, PageSlab.base(page) + AT_USED, (short) used);
+    slab.memory(page).setShort(PageSlab.base(page) + AT_USED, (short) used);
     if (used == 0 && page != filling) {
       discard.accept(page);
     }
@@ -132,15 +131,13 @@ final class HistoryPages {
   static int seek(PageSlab slab, int chain, long revision) {
     int id = chain;
     while (id != 0) {
-      MemorySegment s = slab.segment(id >>> SLOT_BITS);
+      PageMemory s = slab.memory(id >>> SLOT_BITS);
       long at = at(id);
-      if (s.get(Page.U64, at + AT_MAIN) <= revision) {
+      if (s.getLong(at + AT_MAIN) <= revision) {
         return id;
       }
       id =
-          s.get(Page.U64, at + AT_JUMP_MAIN) > revision
-              ? s.get(Page.U32, at + AT_JUMP)
-              : s.get(Page.U32, at + AT_LINK);
+          s.getLong(at + AT_JUMP_MAIN) > revision ? s.getInt(at + AT_JUMP) : s.getInt(at + AT_LINK);
     }
     return 0;
   }
@@ -155,46 +152,46 @@ final class HistoryPages {
   }
 
   static KeyRecord record(PageSlab slab, int id) {
-    MemorySegment s = slab.segment(id >>> SLOT_BITS);
+    PageMemory s = slab.memory(id >>> SLOT_BITS);
     long at = at(id);
     return new KeyRecord(
-        s.get(Page.U64, at + AT_CREATE),
-        s.get(Page.U64, at + AT_MAIN),
-        s.get(Page.U32, at + AT_SUB),
-        s.get(Page.U64, at + AT_VERSION));
+        s.getLong(at + AT_CREATE),
+        s.getLong(at + AT_MAIN),
+        s.getInt(at + AT_SUB),
+        s.getLong(at + AT_VERSION));
   }
 
   static long main(PageSlab slab, int id) {
-    return slab.segment(id >>> SLOT_BITS).get(Page.U64, at(id) + AT_MAIN);
+    return slab.memory(id >>> SLOT_BITS).getLong(at(id) + AT_MAIN);
   }
 
   static long create(PageSlab slab, int id) {
-    return slab.segment(id >>> SLOT_BITS).get(Page.U64, at(id) + AT_CREATE);
+    return slab.memory(id >>> SLOT_BITS).getLong(at(id) + AT_CREATE);
   }
 
   static long version(PageSlab slab, int id) {
-    return slab.segment(id >>> SLOT_BITS).get(Page.U64, at(id) + AT_VERSION);
+    return slab.memory(id >>> SLOT_BITS).getLong(at(id) + AT_VERSION);
   }
 
   static int sub(PageSlab slab, int id) {
-    return slab.segment(id >>> SLOT_BITS).get(Page.U32, at(id) + AT_SUB);
+    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_SUB);
   }
 
   /** The next older record, 0 at the end. */
   static int link(PageSlab slab, int id) {
-    return slab.segment(id >>> SLOT_BITS).get(Page.U32, at(id) + AT_LINK);
+    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_LINK);
   }
 
   private static int jump(PageSlab slab, int id) {
-    return slab.segment(id >>> SLOT_BITS).get(Page.U32, at(id) + AT_JUMP);
+    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_JUMP);
   }
 
   private static int span(PageSlab slab, int id) {
-    return slab.segment(id >>> SLOT_BITS).get(Page.U32, at(id) + AT_SPAN);
+    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_SPAN);
   }
 
   static int used(PageSlab slab, int page) {
-    return slab.segment(page).get(Page.U16, PageSlab.base(page) + AT_USED) & 0xffff;
+    return slab.memory(page).getShort(PageSlab.base(page) + AT_USED) & 0xffff;
   }
 
   private static long at(int id) {

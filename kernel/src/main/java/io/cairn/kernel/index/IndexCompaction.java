@@ -3,7 +3,6 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +100,7 @@ public final class IndexCompaction {
    */
   private @Nullable Bytes compactLeaf(Bytes from, DroppedRecords sink) {
     Tree.Place place = Tree.place(slab, editor.root(), from);
-    MemorySegment s = slab.segment(place.leaf());
+    PageMemory s = slab.memory(place.leaf());
     long b = PageSlab.base(place.leaf());
     visited += Page.count(s, b);
     longChain = findLongChain(place.leaf());
@@ -113,7 +112,7 @@ public final class IndexCompaction {
     }
     int leaf = editor.descend(from.array(), from.offset(), from.length());
     rows.clear();
-    rows.load(slab.segment(leaf), PageSlab.base(leaf));
+    rows.load(slab.memory(leaf), PageSlab.base(leaf));
     for (int i = 0; i < rows.count; ) {
       if (compactRow(i, sink)) {
         i++;
@@ -128,7 +127,7 @@ public final class IndexCompaction {
 
   /** Begins with the first long chain of a leaf that loses a record; null if there is none. */
   private @Nullable LongChain findLongChain(int leaf) {
-    MemorySegment s = slab.segment(leaf);
+    PageMemory s = slab.memory(leaf);
     long b = PageSlab.base(leaf);
     if (Page.linkWidth(s, b) == 0) {
       return null;
@@ -147,7 +146,7 @@ public final class IndexCompaction {
     return null;
   }
 
-  private boolean needsWork(MemorySegment s, long b) {
+  private boolean needsWork(PageMemory s, long b) {
     for (int i = Page.count(s, b) - 1; i >= 0; i--) {
       long row = Page.row(s, b, i);
       long mod = Page.mod(s, b, row);

@@ -5,7 +5,6 @@ import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Walks the keys of a range in ascending order, as they were at a revision.
@@ -29,7 +28,7 @@ public final class IndexCursor {
   private final int[] slot = new int[DEPTH_MAX];
   private int depth;
 
-  private MemorySegment segment;
+  private PageMemory memory;
   private long base;
   private int page;
   private int index;
@@ -51,20 +50,20 @@ public final class IndexCursor {
     this.revision = revision;
     this.keyFrom = keyFrom;
     this.page = root;
-    this.segment = slab.segment(root);
+    this.memory = slab.memory(root);
     this.base = PageSlab.base(root);
     if (range.isVoid()) {
       return;
     }
     Bytes from = range.key();
-    while (Page.isInner(segment, base)) {
+    while (Page.isInner(memory, base)) {
       path[depth] = page;
       slot[depth] =
-          PageKeys.findChild(slab, segment, base, from.array(), from.offset(), from.length());
-      enter(Page.child(segment, Page.row(segment, base, slot[depth])));
+          PageKeys.findChild(slab, memory, base, from.array(), from.offset(), from.length());
+      enter(Page.child(memory, Page.row(memory, base, slot[depth])));
       depth++;
     }
-    int found = PageKeys.find(slab, segment, base, from.array(), from.offset(), from.length());
+    int found = PageKeys.find(slab, memory, base, from.array(), from.offset(), from.length());
     index = (found >= 0 ? found : -found - 1) - 1;
     end = range.isSingle() ? (found >= 0 ? found + 1 : 0) : endOfLeaf();
   }
@@ -72,7 +71,7 @@ public final class IndexCursor {
   /** Goes to the next key that existed at the revision; false at the end of the range. */
   public boolean next() {
     while (nextRow(revision == IndexReader.LATEST)) {
-      if (read(Page.row(segment, base, index))) {
+      if (read(Page.row(memory, base, index))) {
         return true;
       }
     }
@@ -95,7 +94,7 @@ public final class IndexCursor {
       if (++index < end) {
         return true;
       }
-      if (end < Page.count(segment, base)
+      if (end < Page.count(memory, base)
           || range.isSingle()
           || range.isVoid()
           || !nextLeaf(livingOnly)) {
@@ -107,26 +106,26 @@ public final class IndexCursor {
 
   /** The revision of the newest change of the present key, a put or a deletion. */
   long newestChange() {
-    return Page.mod(segment, base, Page.row(segment, base, index));
+    return Page.mod(memory, base, Page.row(memory, base, index));
   }
 
   /** The older changes of the present key: a chain in {@link HistoryPages}. */
   int history() {
-    return Page.link(segment, base, Page.row(segment, base, index));
+    return Page.link(memory, base, Page.row(memory, base, index));
   }
 
   private boolean read(long row) {
-    main = Page.mod(segment, base, row);
-    version = Page.version(segment, base, row);
+    main = Page.mod(memory, base, row);
+    version = Page.version(memory, base, row);
     if (main <= revision) {
       if (version == 0) {
         return false;
       }
-      create = Page.create(segment, base, row);
-      sub = Page.sub(segment, base, row);
+      create = Page.create(memory, base, row);
+      sub = Page.sub(memory, base, row);
       return true;
     }
-    int id = HistoryPages.seek(slab, Page.link(segment, base, row), revision);
+    int id = HistoryPages.seek(slab, Page.link(memory, base, row), revision);
     if (id == 0) {
       return false;
     }
@@ -142,7 +141,7 @@ public final class IndexCursor {
       depth--;
       enter(path[depth]);
       if (enterChild(slot[depth] + 1, livingOnly)) {
-        while (Page.isInner(segment, base)) {
+        while (Page.isInner(memory, base)) {
           path[depth] = page;
           InvariantViolation.check(
               enterChild(0, livingOnly), "a page that is entered has children");
@@ -157,12 +156,12 @@ public final class IndexCursor {
 
   /** Goes to the first child from {@code from} on; false if the page has no more. */
   private boolean enterChild(int from, boolean livingOnly) {
-    int count = Page.count(segment, base);
+    int count = Page.count(memory, base);
     for (int child = from; child < count; child++) {
-      long row = Page.row(segment, base, child);
-      if (!livingOnly || Page.childAlive(segment, row) > 0) {
+      long row = Page.row(memory, base, child);
+      if (!livingOnly || Page.childAlive(memory, row) > 0) {
         slot[depth++] = child;
-        enter(Page.child(segment, row));
+        enter(Page.child(memory, row));
         return true;
       }
     }
@@ -171,16 +170,16 @@ public final class IndexCursor {
 
   private void enter(int child) {
     page = child;
-    segment = slab.segment(child);
+    memory = slab.memory(child);
     base = PageSlab.base(child);
   }
 
   private int endOfLeaf() {
     if (range.isOpenEnded()) {
-      return Page.count(segment, base);
+      return Page.count(memory, base);
     }
     Bytes to = range.end();
-    int found = PageKeys.find(slab, segment, base, to.array(), to.offset(), to.length());
+    int found = PageKeys.find(slab, memory, base, to.array(), to.offset(), to.length());
     return found >= 0 ? found : -found - 1;
   }
 
@@ -207,7 +206,7 @@ public final class IndexCursor {
 
   /** The lease that the key is attached to in the newest state, 0 for none. */
   public long lease() {
-    return Page.lease(segment, base, Page.row(segment, base, index));
+    return Page.lease(memory, base, Page.row(memory, base, index));
   }
 
   /** The number of puts in this incarnation. */

@@ -4,7 +4,6 @@ package io.cairn.kernel.index;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -79,7 +78,7 @@ public final class IndexLoader {
     Partition attached = new Partition();
     for (int i = 0; i < leaves.count; i++) {
       int leaf = leaves.link[i];
-      MemorySegment s = slab.segment(leaf);
+      PageMemory s = slab.memory(leaf);
       long b = PageSlab.base(leaf);
       // Most stores have few leases, and most pages none.
       int rows = Page.leaseWidth(s, b) == 0 ? 0 : Page.count(s, b);
@@ -231,7 +230,7 @@ public final class IndexLoader {
     private void load() {
       int leaf = pages.link[page];
       rows.clear();
-      rows.load(slab.segment(leaf), PageSlab.base(leaf));
+      rows.load(slab.memory(leaf), PageSlab.base(leaf));
       row = 0;
       slab.free(leaf);
       for (int tail = pages.tailPage[page]; tail != 0; ) {

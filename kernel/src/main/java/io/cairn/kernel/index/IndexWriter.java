@@ -5,7 +5,6 @@ import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +78,7 @@ public final class IndexWriter implements IndexReader {
     newest = Math.max(newest, main);
     byte[] array = key.array();
     int leaf = editor.descend(array, key.offset(), key.length());
-    MemorySegment s = slab.segment(leaf);
+    PageMemory s = slab.memory(leaf);
     long b = PageSlab.base(leaf);
     int i = PageKeys.find(slab, s, b, array, key.offset(), key.length());
     if (i < 0) {
@@ -107,7 +106,7 @@ public final class IndexWriter implements IndexReader {
   public @Nullable KeyRecord tombstone(Bytes key, long main, int sub) {
     byte[] array = key.array();
     int leaf = Tree.leaf(slab, editor.root(), array, key.offset(), key.length());
-    MemorySegment s = slab.segment(leaf);
+    PageMemory s = slab.memory(leaf);
     long b = PageSlab.base(leaf);
     int i = PageKeys.find(slab, s, b, array, key.offset(), key.length());
     if (i < 0 || Page.version(s, b, Page.row(s, b, i)) == 0) {
@@ -115,7 +114,7 @@ public final class IndexWriter implements IndexReader {
     }
     newest = Math.max(newest, main);
     int owned = editor.descend(array, key.offset(), key.length());
-    s = slab.segment(owned);
+    s = slab.memory(owned);
     b = PageSlab.base(owned);
     long row = Page.row(s, b, i);
     KeyRecord before = Tree.record(s, b, row);
@@ -137,7 +136,7 @@ public final class IndexWriter implements IndexReader {
   }
 
   /** Moves a row's record into the history, where the change (main, sub) supersedes it. */
-  private int supersede(MemorySegment s, long b, long row, long main, int sub) {
+  private int supersede(PageMemory s, long b, long row, long main, int sub) {
     long mod = Page.mod(s, b, row);
     int oldSub = Page.sub(s, b, row);
     InvariantViolation.check(

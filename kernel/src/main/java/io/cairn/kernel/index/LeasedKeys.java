@@ -4,7 +4,6 @@ package io.cairn.kernel.index;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -98,7 +97,7 @@ final class LeasedKeys {
       int leaf = descend(entry);
       int i = find(leaf, entry);
       // The keys follow each other in the tree, so the rows behind the first are the next keys.
-      int behind = Page.count(slab.segment(leaf), PageSlab.base(leaf)) - i;
+      int behind = Page.count(slab.memory(leaf), PageSlab.base(leaf)) - i;
       int rows = Math.min(behind, keys.size() - taken);
       editor.remove(i, i + rows);
       taken += rows;
@@ -112,7 +111,7 @@ final class LeasedKeys {
 
   /** The row of an entry in its leaf, or as {@link PageKeys#find} where it belongs. */
   private int find(int leaf, Bytes entry) {
-    MemorySegment s = slab.segment(leaf);
+    PageMemory s = slab.memory(leaf);
     return PageKeys.find(slab, s, PageSlab.base(leaf), entry.array(), 0, entry.length());
   }
 }

@@ -2,7 +2,6 @@
 package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.OnLane;
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
@@ -216,7 +215,7 @@ final class LongChain {
   }
 
   private Row row(int leaf) {
-    MemorySegment s = slab.segment(leaf);
+    PageMemory s = slab.memory(leaf);
     long b = PageSlab.base(leaf);
     int position = PageKeys.find(slab, s, b, key, 0, key.length);
     return new Row(position, Page.link(s, b, Page.row(s, b, position)));
@@ -224,7 +223,7 @@ final class LongChain {
 
   private void replaceChain() {
     int leaf = editor.descend(key, 0, key.length);
-    MemorySegment s = slab.segment(leaf);
+    PageMemory s = slab.memory(leaf);
     long b = PageSlab.base(leaf);
     int position = row(leaf).position();
     long row = Page.row(s, b, position);

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
-import java.lang.foreign.MemorySegment;
-
 /**
  * The tails of long keys: chains of pages, each a link to the next page (4 bytes) and key bytes.
  *
@@ -25,14 +21,14 @@ final class OverflowKeys {
     int from = at;
     int left = length;
     while (true) {
-      MemorySegment s = slab.segment(page);
+      PageMemory s = slab.memory(page);
       long b = PageSlab.base(page);
       int here = Math.min(left, PER_PAGE);
-      MemorySegment.copy(key, from, s, JAVA_BYTE, b + HEADER, here);
+      s.write(b + HEADER, key, from, here);
       from += here;
       left -= here;
       int next = left == 0 ? 0 : slab.allocate();
-      s.set(Page.U32, b, next);
+      s.setInt(b, next);
       if (next == 0) {
         return first;
       }
@@ -45,13 +41,13 @@ final class OverflowKeys {
     int to = at;
     int left = length;
     while (left > 0) {
-      MemorySegment s = slab.segment(page);
+      PageMemory s = slab.memory(page);
       long b = PageSlab.base(page);
       int here = Math.min(left, PER_PAGE);
-      MemorySegment.copy(s, JAVA_BYTE, b + HEADER, target, to, here);
+      s.read(b + HEADER, target, to, here);
       to += here;
       left -= here;
-      page = s.get(Page.U32, b);
+      page = s.getInt(b);
     }
   }
 
@@ -61,7 +57,7 @@ final class OverflowKeys {
     int from = at;
     int left = Math.min(length, tailLength);
     while (left > 0) {
-      MemorySegment s = slab.segment(page);
+      PageMemory s = slab.memory(page);
       long b = PageSlab.base(page);
       int here = Math.min(left, PER_PAGE);
       int compared = PageKeys.compare(key, from, s, b + HEADER, here);
@@ -70,7 +66,7 @@ final class OverflowKeys {
       }
       from += here;
       left -= here;
-      page = s.get(Page.U32, b);
+      page = s.getInt(b);
     }
     return Integer.compare(length, tailLength);
   }
@@ -82,11 +78,11 @@ final class OverflowKeys {
     int left = Math.min(lengthA, lengthB);
     while (left > 0) {
       int here = Math.min(left, PER_PAGE);
-      MemorySegment tailA = slab.segment(a).asSlice(PageSlab.base(a) + HEADER, here);
-      MemorySegment tailB = slab.segment(b).asSlice(PageSlab.base(b) + HEADER, here);
-      long differs = tailA.mismatch(tailB);
-      if (differs >= 0) {
-        return Byte.compareUnsigned(tailA.get(JAVA_BYTE, differs), tailB.get(JAVA_BYTE, differs));
+      int compared =
+          slab.memory(a)
+              .compare(PageSlab.base(a) + HEADER, slab.memory(b), PageSlab.base(b) + HEADER, here);
+      if (compared != 0) {
+        return compared;
       }
       left -= here;
       a = next(slab, a);
@@ -97,6 +93,6 @@ final class OverflowKeys {
 
   /** The page that follows in the chain, 0 at its end. */
   static int next(PageSlab slab, int page) {
-    return slab.segment(page).get(Page.U32, PageSlab.base(page));
+    return slab.memory(page).getInt(PageSlab.base(page));
   }
 }

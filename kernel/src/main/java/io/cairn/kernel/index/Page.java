@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-
 /**
  * The layout of a tree page: its header, and the columns of its rows. {@link PageKeys} reads, finds
  * and inserts the keys.
@@ -63,10 +57,6 @@ final class Page {
   /** The bytes that the link to a tail takes in the heap: page and length. */
   static final int TAIL_LINK = 8;
 
-  static final ValueLayout.OfShort U16 = ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(LITTLE_ENDIAN);
-  static final ValueLayout.OfInt U32 = ValueLayout.JAVA_INT_UNALIGNED.withOrder(LITTLE_ENDIAN);
-  static final ValueLayout.OfLong U64 = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(LITTLE_ENDIAN);
-
   static final int AT_INNER = 0;
   static final int AT_REVISION_WIDTH = 1;
   static final int AT_VERSION_WIDTH = 2;
@@ -90,12 +80,12 @@ final class Page {
 
   // ---- header
 
-  static void init(MemorySegment s, long b, boolean inner, long epoch) {
-    s.set(U64, b, inner ? 1 : 0);
-    s.set(U64, b + 8, 0);
-    s.set(U64, b + AT_EPOCH, epoch);
-    s.set(JAVA_BYTE, b + AT_ROW_SIZE, (byte) (inner ? INNER_ROW : ROW_KEY));
-    s.set(U16, b + AT_HEAP, (short) HEAP_END);
+  static void init(PageMemory s, long b, boolean inner, long epoch) {
+    s.setLong(b, inner ? 1 : 0);
+    s.setLong(b + 8, 0);
+    s.setLong(b + AT_EPOCH, epoch);
+    s.setByte(b + AT_ROW_SIZE, (byte) (inner ? INNER_ROW : ROW_KEY));
+    s.setShort(b + AT_HEAP, (short) HEAP_END);
   }
 
   static int leafRow(
@@ -103,122 +93,122 @@ final class Page {
     return ROW_KEY + 2 * revisionWidth + versionWidth + subWidth + leaseWidth + linkWidth;
   }
 
-  static boolean isInner(MemorySegment s, long b) {
-    return s.get(JAVA_BYTE, b + AT_INNER) != 0;
+  static boolean isInner(PageMemory s, long b) {
+    return s.getByte(b + AT_INNER) != 0;
   }
 
-  static int revisionWidth(MemorySegment s, long b) {
-    return s.get(JAVA_BYTE, b + AT_REVISION_WIDTH);
+  static int revisionWidth(PageMemory s, long b) {
+    return s.getByte(b + AT_REVISION_WIDTH);
   }
 
-  static int versionWidth(MemorySegment s, long b) {
-    return s.get(JAVA_BYTE, b + AT_VERSION_WIDTH);
+  static int versionWidth(PageMemory s, long b) {
+    return s.getByte(b + AT_VERSION_WIDTH);
   }
 
-  static int subWidth(MemorySegment s, long b) {
-    return s.get(JAVA_BYTE, b + AT_SUB_WIDTH);
+  static int subWidth(PageMemory s, long b) {
+    return s.getByte(b + AT_SUB_WIDTH);
   }
 
-  static int leaseWidth(MemorySegment s, long b) {
-    return s.get(JAVA_BYTE, b + AT_LEASE_WIDTH);
+  static int leaseWidth(PageMemory s, long b) {
+    return s.getByte(b + AT_LEASE_WIDTH);
   }
 
-  static int linkWidth(MemorySegment s, long b) {
-    return s.get(JAVA_BYTE, b + AT_LINK_WIDTH);
+  static int linkWidth(PageMemory s, long b) {
+    return s.getByte(b + AT_LINK_WIDTH);
   }
 
-  static int rowSize(MemorySegment s, long b) {
-    return s.get(JAVA_BYTE, b + AT_ROW_SIZE);
+  static int rowSize(PageMemory s, long b) {
+    return s.getByte(b + AT_ROW_SIZE);
   }
 
-  static int count(MemorySegment s, long b) {
-    return s.get(U16, b + AT_COUNT) & 0xffff;
+  static int count(PageMemory s, long b) {
+    return s.getShort(b + AT_COUNT) & 0xffff;
   }
 
   /** Where the heap begins. */
-  static int heap(MemorySegment s, long b) {
-    return s.get(U16, b + AT_HEAP) & 0xffff;
+  static int heap(PageMemory s, long b) {
+    return s.getShort(b + AT_HEAP) & 0xffff;
   }
 
-  static int prefixLength(MemorySegment s, long b) {
-    return s.get(U16, b + AT_PREFIX) & 0xffff;
+  static int prefixLength(PageMemory s, long b) {
+    return s.getShort(b + AT_PREFIX) & 0xffff;
   }
 
   /** The number of rows of a leaf that are not tombstones. */
-  static int alive(MemorySegment s, long b) {
-    return s.get(U16, b + AT_ALIVE) & 0xffff;
+  static int alive(PageMemory s, long b) {
+    return s.getShort(b + AT_ALIVE) & 0xffff;
   }
 
-  static void setAlive(MemorySegment s, long b, int alive) {
-    s.set(U16, b + AT_ALIVE, (short) alive);
+  static void setAlive(PageMemory s, long b, int alive) {
+    s.setShort(b + AT_ALIVE, (short) alive);
   }
 
   /** The batch in which the page was written; it may be changed while that batch lasts. */
-  static long epoch(MemorySegment s, long b) {
-    return s.get(U64, b + AT_EPOCH);
+  static long epoch(PageMemory s, long b) {
+    return s.getLong(b + AT_EPOCH);
   }
 
-  static void setEpoch(MemorySegment s, long b, long epoch) {
-    s.set(U64, b + AT_EPOCH, epoch);
+  static void setEpoch(PageMemory s, long b, long epoch) {
+    s.setLong(b + AT_EPOCH, epoch);
   }
 
   /** The bytes taken by rows, heap and prefix. */
-  static int used(MemorySegment s, long b) {
+  static int used(PageMemory s, long b) {
     return count(s, b) * rowSize(s, b) + HEAP_END - heap(s, b);
   }
 
   // ---- rows
 
-  static long row(MemorySegment s, long b, int i) {
+  static long row(PageMemory s, long b, int i) {
     return b + HEADER + (long) i * rowSize(s, b);
   }
 
-  static long create(MemorySegment s, long b, long row) {
+  static long create(PageMemory s, long b, long row) {
     return word(s, row + ROW_KEY, revisionWidth(s, b));
   }
 
-  static long mod(MemorySegment s, long b, long row) {
+  static long mod(PageMemory s, long b, long row) {
     int width = revisionWidth(s, b);
     return word(s, row + ROW_KEY + width, width);
   }
 
-  static long version(MemorySegment s, long b, long row) {
+  static long version(PageMemory s, long b, long row) {
     return word(s, row + ROW_KEY + 2L * revisionWidth(s, b), versionWidth(s, b));
   }
 
-  static int sub(MemorySegment s, long b, long row) {
+  static int sub(PageMemory s, long b, long row) {
     return (int)
         word(s, row + ROW_KEY + 2L * revisionWidth(s, b) + versionWidth(s, b), subWidth(s, b));
   }
 
-  static long lease(MemorySegment s, long b, long row) {
+  static long lease(PageMemory s, long b, long row) {
     int width = leaseWidth(s, b);
     return width == 0 ? 0 : word(s, row + rowSize(s, b) - linkWidth(s, b) - width, width);
   }
 
-  static int link(MemorySegment s, long b, long row) {
-    return linkWidth(s, b) == 0 ? 0 : s.get(U32, row + rowSize(s, b) - 4L);
+  static int link(PageMemory s, long b, long row) {
+    return linkWidth(s, b) == 0 ? 0 : s.getInt(row + rowSize(s, b) - 4L);
   }
 
-  static int child(MemorySegment s, long row) {
-    return s.get(U32, row + ROW_KEY);
+  static int child(PageMemory s, long row) {
+    return s.getInt(row + ROW_KEY);
   }
 
-  static void setChild(MemorySegment s, long row, int page) {
-    s.set(U32, row + ROW_KEY, page);
+  static void setChild(PageMemory s, long row, int page) {
+    s.setInt(row + ROW_KEY, page);
   }
 
-  static long childAlive(MemorySegment s, long row) {
-    return s.get(U64, row + ROW_KEY + 4);
+  static long childAlive(PageMemory s, long row) {
+    return s.getLong(row + ROW_KEY + 4);
   }
 
-  static void setChildAlive(MemorySegment s, long row, long alive) {
-    s.set(U64, row + ROW_KEY + 4, alive);
+  static void setChildAlive(PageMemory s, long row, long alive) {
+    s.setLong(row + ROW_KEY + 4, alive);
   }
 
   /** Whether the columns of a leaf are wide enough for these numbers. */
   static boolean columnsHold(
-      MemorySegment s, long b, long mod, long version, int sub, long lease, int link) {
+      PageMemory s, long b, long mod, long version, int sub, long lease, int link) {
     return width(mod) <= revisionWidth(s, b)
         && width(version) <= versionWidth(s, b)
         && width(sub) <= subWidth(s, b)
@@ -227,7 +217,7 @@ final class Page {
   }
 
   static void setColumns(
-      MemorySegment s,
+      PageMemory s,
       long b,
       long row,
       long create,
@@ -249,7 +239,7 @@ final class Page {
     at += versionWidth + subWidth;
     setWord(s, at, leaseWidth, lease);
     if (linkWidth(s, b) != 0) {
-      s.set(U32, at + leaseWidth, link);
+      s.setInt(at + leaseWidth, link);
     }
   }
 
@@ -258,15 +248,15 @@ final class Page {
     return (71 - Long.numberOfLeadingZeros(number)) >>> 3;
   }
 
-  private static long word(MemorySegment s, long at, int width) {
-    return width == 0 ? 0 : s.get(U64, at) & (-1L >>> (64 - 8 * width));
+  private static long word(PageMemory s, long at, int width) {
+    return width == 0 ? 0 : s.getLong(at) & (-1L >>> (64 - 8 * width));
   }
 
-  private static void setWord(MemorySegment s, long at, int width, long value) {
+  private static void setWord(PageMemory s, long at, int width, long value) {
     if (width == 0) {
       return;
     }
     long mask = -1L >>> (64 - 8 * width);
-    s.set(U64, at, (s.get(U64, at) & ~mask) | value);
+    s.setLong(at, (s.getLong(at) & ~mask) | value);
   }
 }

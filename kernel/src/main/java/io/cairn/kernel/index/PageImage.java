@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
@@ -20,7 +17,7 @@ final class PageImage {
   // ---- packing
 
   /** Packs some of the rows, which must fit, and writes the page. */
-  void pack(PageRows rows, int from, int to, long epoch, MemorySegment s, long b) {
+  void pack(PageRows rows, int from, int to, long epoch, PageMemory s, long b) {
     Arrays.fill(bytes, 0, Page.HEADER, (byte) 0);
     int prefix = rows.prefix(from, to);
     int heap = Page.HEAP_END - prefix;
@@ -32,7 +29,7 @@ final class PageImage {
     set(Page.AT_HEAP, 2, heap);
     set(Page.AT_PREFIX, 2, prefix);
     set(Page.AT_EPOCH, 8, epoch);
-    MemorySegment.copy(bytes, 0, s, JAVA_BYTE, b, Page.SIZE);
+    s.write(b, bytes, 0, Page.SIZE);
   }
 
   private int packInner(PageRows rows, int from, int to, int heapEnd) {
@@ -127,8 +124,8 @@ final class PageImage {
   // ---- unpacking
 
   /** Reads a page and appends all its rows. */
-  void unpack(MemorySegment s, long b, PageRows rows) {
-    MemorySegment.copy(s, JAVA_BYTE, b, bytes, 0, Page.SIZE);
+  void unpack(PageMemory s, long b, PageRows rows) {
+    s.read(b, bytes, 0, Page.SIZE);
     int count = get(Page.AT_COUNT, 2);
     if (get(Page.AT_INNER, 1) != 0) {
       unpackInner(count, rows);

@@ -98,7 +98,7 @@ final class PagePacker {
 
   private void write(int count) {
     int page = slab.allocate();
-    rows.write(0, count, slab.segment(page), PageSlab.base(page), batch);
+    rows.write(0, count, slab.memory(page), PageSlab.base(page), batch);
     if (pages.count == 0) {
       pages.insert(0, new byte[0], 0, 0, 0, 0);
     }

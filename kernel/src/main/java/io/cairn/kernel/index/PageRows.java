@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
@@ -49,7 +48,7 @@ final class PageRows {
   // ---- filling
 
   /** Appends all rows of a page. */
-  void load(MemorySegment s, long b) {
+  void load(PageMemory s, long b) {
     image.unpack(s, b, this);
   }
 
@@ -238,7 +237,7 @@ final class PageRows {
   }
 
   /** Writes the rows into a page, which must hold them. */
-  void write(int from, int to, MemorySegment s, long b, long epoch) {
+  void write(int from, int to, PageMemory s, long b, long epoch) {
     image.pack(this, from, to, epoch, s, b);
   }
 

@@ -3,7 +3,6 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.InvariantViolation;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
@@ -13,9 +12,9 @@ import java.util.Arrays;
  * reused before a new chunk is allocated. Page 0 is never used, so that 0 can mean "none" in links.
  *
  * <p><b>Threads.</b> {@link #allocate} and {@link #free} take a lock, because a bulk load has one
- * thread per partition; the writer is alone with it otherwise. {@link #segment} takes none: a
- * thread that learnt of a page through a happens-before edge sees its chunk, because the array of
- * chunks is replaced before the page is returned.
+ * thread per partition; the writer is alone with it otherwise. {@link #memory} takes none: a thread
+ * that learnt of a page through a happens-before edge sees its chunk, because the array of chunks
+ * is replaced before the page is returned.
  */
 final class PageSlab implements AutoCloseable {
 
@@ -27,7 +26,7 @@ final class PageSlab implements AutoCloseable {
   private static final int PAGES_MAX = 1 << 25;
 
   private final Arena arena = Arena.ofShared();
-  private MemorySegment[] chunks = {};
+  private PageMemory[] chunks = {};
   private int[] free = new int[64];
   private int freeCount;
   private int fresh = 1;
@@ -39,8 +38,8 @@ final class PageSlab implements AutoCloseable {
     }
     InvariantViolation.check(fresh < PAGES_MAX, "the key index cannot grow beyond 128 GiB");
     if (fresh >>> CHUNK_BITS == chunks.length) {
-      MemorySegment[] grown = Arrays.copyOf(chunks, chunks.length + 1);
-      grown[chunks.length] = arena.allocate(CHUNK_BYTES, 64);
+      PageMemory[] grown = Arrays.copyOf(chunks, chunks.length + 1);
+      grown[chunks.length] = new PageMemory(arena.allocate(CHUNK_BYTES, 64));
       chunks = grown;
     }
     return fresh++;
@@ -55,7 +54,7 @@ final class PageSlab implements AutoCloseable {
   }
 
   /** The chunk that holds {@code page}. */
-  MemorySegment segment(int page) {
+  PageMemory memory(int page) {
     return chunks[page >>> CHUNK_BITS];
   }
 
@@ -66,7 +65,7 @@ final class PageSlab implements AutoCloseable {
 
   /** Copies the whole content of one page into another. */
   void copy(int from, int to) {
-    MemorySegment.copy(segment(from), base(from), segment(to), base(to), Page.SIZE);
+    memory(from).copy(base(from), memory(to), base(to), Page.SIZE);
   }
 
   /** The number of pages in use. */

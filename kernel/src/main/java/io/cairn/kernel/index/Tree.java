@@ -3,7 +3,6 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
-import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a tree, published or being written, from its root. */
@@ -17,7 +16,7 @@ final class Tree {
     int at = key.offset();
     int length = key.length();
     int page = leaf(slab, root, array, at, length);
-    MemorySegment s = slab.segment(page);
+    PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);
     int i = PageKeys.find(slab, s, b, array, at, length);
     if (i < 0) {
@@ -30,7 +29,7 @@ final class Tree {
     return Page.version(s, b, row) == 0 ? null : record(s, b, row);
   }
 
-  static KeyRecord record(MemorySegment s, long b, long row) {
+  static KeyRecord record(PageMemory s, long b, long row) {
     return new KeyRecord(
         Page.create(s, b, row), Page.mod(s, b, row), Page.sub(s, b, row), Page.version(s, b, row));
   }
@@ -39,7 +38,7 @@ final class Tree {
   static int leaf(PageSlab slab, int root, byte[] key, int at, int length) {
     int page = root;
     while (true) {
-      MemorySegment s = slab.segment(page);
+      PageMemory s = slab.memory(page);
       long b = PageSlab.base(page);
       if (!Page.isInner(s, b)) {
         return page;
@@ -61,7 +60,7 @@ final class Tree {
     int fencePage = 0;
     int fenceRow = 0;
     while (true) {
-      MemorySegment s = slab.segment(page);
+      PageMemory s = slab.memory(page);
       long b = PageSlab.base(page);
       if (!Page.isInner(s, b)) {
         return new Place(page, fencePage == 0 ? null : Bytes.of(key(slab, fencePage, fenceRow)));
@@ -92,7 +91,7 @@ final class Tree {
     long rank = 0;
     int page = root;
     while (true) {
-      MemorySegment s = slab.segment(page);
+      PageMemory s = slab.memory(page);
       long b = PageSlab.base(page);
       if (!Page.isInner(s, b)) {
         int found = PageKeys.find(slab, s, b, key.array(), key.offset(), key.length());
@@ -112,7 +111,7 @@ final class Tree {
 
   /** The number of keys alive in or below a page. */
   static long alive(PageSlab slab, int page) {
-    MemorySegment s = slab.segment(page);
+    PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);
     if (!Page.isInner(s, b)) {
       return Page.alive(s, b);
@@ -126,7 +125,7 @@ final class Tree {
 
   /** The whole key of a row. */
   static byte[] key(PageSlab slab, int page, int i) {
-    MemorySegment s = slab.segment(page);
+    PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);
     long row = Page.row(s, b, i);
     int prefix = Page.prefixLength(s, b);

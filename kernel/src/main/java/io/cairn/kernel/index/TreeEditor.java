@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import java.lang.foreign.MemorySegment;
-
 /**
  * Changes the tree of the batch that is being written.
  *
@@ -38,7 +36,7 @@ final class TreeEditor {
     this.slab = slab;
     this.reclamation = reclamation;
     this.root = slab.allocate();
-    Page.init(segment(root), base(root), false, reclamation.batch());
+    Page.init(memory(root), base(root), false, reclamation.batch());
   }
 
   int root() {
@@ -60,7 +58,7 @@ final class TreeEditor {
     depth = 0;
     while (true) {
       path[depth] = page;
-      MemorySegment s = segment(page);
+      PageMemory s = memory(page);
       long b = base(page);
       if (!Page.isInner(s, b)) {
         return page;
@@ -79,19 +77,19 @@ final class TreeEditor {
   /** Adds {@code change} to the number of live keys in each page of the path. */
   void addAlive(int change) {
     for (int level = 0; level < depth; level++) {
-      MemorySegment s = segment(path[level]);
+      PageMemory s = memory(path[level]);
       long row = Page.row(s, base(path[level]), slot[level]);
       Page.setChildAlive(s, row, Page.childAlive(s, row) + change);
     }
     int leaf = path[depth];
-    MemorySegment s = segment(leaf);
+    PageMemory s = memory(leaf);
     Page.setAlive(s, base(leaf), Page.alive(s, base(leaf)) + change);
   }
 
   /** Sets the columns of a row of the current leaf; the path may become invalid. */
   void update(int i, long create, long mod, long version, int sub, long lease, int link) {
     int leaf = path[depth];
-    MemorySegment s = segment(leaf);
+    PageMemory s = memory(leaf);
     long b = base(leaf);
     if (Page.columnsHold(s, b, mod, version, sub, lease, link)) {
       Page.setColumns(s, b, Page.row(s, b, i), create, mod, version, sub, lease, link);
@@ -110,7 +108,7 @@ final class TreeEditor {
     int tailLength = length - head;
     int tail = tailLength == 0 ? 0 : OverflowKeys.write(slab, key, at + head, tailLength);
     int leaf = path[depth];
-    MemorySegment s = segment(leaf);
+    PageMemory s = memory(leaf);
     long b = base(leaf);
     if (Page.columnsHold(s, b, main, 1, sub, lease, 0)
         && PageKeys.takes(s, b, key, at, head, tail != 0)) {
@@ -136,7 +134,7 @@ final class TreeEditor {
     }
     int parent = path[level - 1];
     int at = slot[level - 1];
-    MemorySegment s = segment(parent);
+    PageMemory s = memory(parent);
     long b = base(parent);
     Page.setChildAlive(s, Page.row(s, b, at), Tree.alive(slab, path[level]));
     if (promoted.count == 0) {
@@ -190,7 +188,7 @@ final class TreeEditor {
   /** Writes rows into {@code page} and as many new pages as needed, which are promoted. */
   private void spread(PageRows rows, int from, int to, int page, int inserted, PageRows promoted) {
     if (rows.size(from, to) <= Page.CAPACITY) {
-      rows.write(from, to, segment(page), base(page), reclamation.batch());
+      rows.write(from, to, memory(page), base(page), reclamation.batch());
       return;
     }
     int cut = rows.cut(from, to, inserted);
@@ -212,7 +210,7 @@ final class TreeEditor {
     addAlive(from - to);
     int leaf = path[depth];
     leafRows.clear();
-    leafRows.load(segment(leaf), base(leaf));
+    leafRows.load(memory(leaf), base(leaf));
     for (int i = to - 1; i >= from; i--) {
       discardTail(leafRows.tailPage[i]);
       leafRows.remove(i);
@@ -225,7 +223,7 @@ final class TreeEditor {
    */
   void shrink(PageRows rows) {
     int leaf = path[depth];
-    rows.write(0, rows.count, segment(leaf), base(leaf), reclamation.batch());
+    rows.write(0, rows.count, memory(leaf), base(leaf), reclamation.batch());
     if (depth > 0 && rows.count == 0) {
       remove(depth);
     } else {
@@ -238,18 +236,18 @@ final class TreeEditor {
     int parent = path[level - 1];
     int i = slot[level - 1];
     PageRows rows = new PageRows(true);
-    rows.load(segment(parent), base(parent));
+    rows.load(memory(parent), base(parent));
     discard(path[level]);
     // The row that becomes the first needs no key.
     discardTail(rows.tailPage[i == 0 && rows.count > 1 ? 1 : i]);
     rows.remove(i);
-    rows.write(0, rows.count, segment(parent), base(parent), reclamation.batch());
+    rows.write(0, rows.count, memory(parent), base(parent), reclamation.batch());
     if (rows.count > 0) {
       merge(level - 1);
     } else if (level > 1) {
       remove(level - 1);
     } else {
-      Page.init(segment(parent), base(parent), false, reclamation.batch());
+      Page.init(memory(parent), base(parent), false, reclamation.batch());
     }
   }
 
@@ -261,9 +259,9 @@ final class TreeEditor {
     }
     int page = path[level];
     int parent = path[level - 1];
-    MemorySegment p = segment(parent);
+    PageMemory p = memory(parent);
     long pb = base(parent);
-    if (Page.used(segment(page), base(page)) > MERGE_BELOW || Page.count(p, pb) == 1) {
+    if (Page.used(memory(page), base(page)) > MERGE_BELOW || Page.count(p, pb) == 1) {
       return;
     }
     int left = Math.min(slot[level - 1], Page.count(p, pb) - 2);
@@ -271,10 +269,10 @@ final class TreeEditor {
     above.load(p, pb);
     int leftPage = above.link[left];
     int rightPage = above.link[left + 1];
-    PageRows rows = new PageRows(Page.isInner(segment(page), base(page)));
-    rows.load(segment(leftPage), base(leftPage));
+    PageRows rows = new PageRows(Page.isInner(memory(page), base(page)));
+    rows.load(memory(leftPage), base(leftPage));
     int seam = rows.count;
-    rows.load(segment(rightPage), base(rightPage));
+    rows.load(memory(rightPage), base(rightPage));
     if (rows.inner) {
       rows.setKey(seam, above, left + 1);
     }
@@ -285,7 +283,7 @@ final class TreeEditor {
       discardTail(above.tailPage[left + 1]);
     }
     int merged = own(leftPage);
-    rows.write(0, rows.count, segment(merged), base(merged), reclamation.batch());
+    rows.write(0, rows.count, memory(merged), base(merged), reclamation.batch());
     discard(rightPage);
     above.setChild(left, merged, rows.alive());
     above.remove(left + 1);
@@ -296,7 +294,7 @@ final class TreeEditor {
   /** Drops roots that have a single child. */
   private void lowerRoot() {
     while (true) {
-      MemorySegment s = segment(root);
+      PageMemory s = memory(root);
       long b = base(root);
       if (!Page.isInner(s, b) || Page.count(s, b) > 1) {
         return;
@@ -312,19 +310,19 @@ final class TreeEditor {
   /** The page itself if it belongs to this batch, otherwise a copy in its place. */
   private int own(int page) {
     long batch = reclamation.batch();
-    if (Page.epoch(segment(page), base(page)) == batch) {
+    if (Page.epoch(memory(page), base(page)) == batch) {
       return page;
     }
     int copy = slab.allocate();
     slab.copy(page, copy);
-    Page.setEpoch(segment(copy), base(copy), batch);
+    Page.setEpoch(memory(copy), base(copy), batch);
     reclamation.retire(page);
     return copy;
   }
 
   /** Discards a page of the tree: at once if it was never published. */
   private void discard(int page) {
-    if (Page.epoch(segment(page), base(page)) == reclamation.batch()) {
+    if (Page.epoch(memory(page), base(page)) == reclamation.batch()) {
       slab.free(page);
     } else {
       reclamation.retire(page);
@@ -340,8 +338,8 @@ final class TreeEditor {
     }
   }
 
-  private MemorySegment segment(int page) {
-    return slab.segment(page);
+  private PageMemory memory(int page) {
+    return slab.memory(page);
   }
 
   private static long base(int page) {

@@ -4,7 +4,6 @@ package io.cairn.kernel.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Bytes;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +68,7 @@ final class IndexAudit {
 
   private long visit(int page, @Nullable Bytes from, @Nullable Bytes to) {
     assertThat(pages.add(page)).as("page %s is referred to once", page).isTrue();
-    MemorySegment s = slab.segment(page);
+    PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);
     int count = Page.count(s, b);
     assertThat(Page.used(s, b)).isLessThanOrEqualTo(Page.CAPACITY);
@@ -95,8 +94,7 @@ final class IndexAudit {
     return alive;
   }
 
-  private long visitLeaf(
-      int page, MemorySegment s, long b, @Nullable Bytes from, @Nullable Bytes to) {
+  private long visitLeaf(int page, PageMemory s, long b, @Nullable Bytes from, @Nullable Bytes to) {
     int alive = 0;
     for (int i = 0; i < Page.count(s, b); i++) {
       Bytes key = Bytes.of(Tree.key(slab, page, i));
