@@ -36,6 +36,7 @@
     <module>consensus-raft</module>
     <module>simulator</module>
     <module>grpc-tls</module>
+    <module>http2</module>
     <module>network-grpc</module>
     <module>api-protos</module>
     <module>api-grpc</module>
@@ -238,6 +239,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-grpc-tls</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-http2</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

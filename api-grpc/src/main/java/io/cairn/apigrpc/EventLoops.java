@@ -3,8 +3,6 @@ package io.cairn.apigrpc;
 
 import io.cairn.grpctls.UnixSocket;
 import io.cairn.spi.tls.ListenAddress;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -25,21 +23,6 @@ import java.util.function.Supplier;
  * has it.
  */
 final class EventLoops {
-
-  /**
-   * Chunks of 2 MiB in two arenas. Netty's defaults grow with the machine's processors, and not
-   * with the loops.
-   */
-  private static final ByteBufAllocator BUFFERS =
-      new PooledByteBufAllocator(
-          true,
-          0,
-          2,
-          8192,
-          8,
-          PooledByteBufAllocator.defaultSmallCacheSize(),
-          PooledByteBufAllocator.defaultNormalCacheSize(),
-          false);
 
   private final EventLoopGroup acceptors;
   private final EventLoopGroup workers;
@@ -78,17 +61,12 @@ final class EventLoops {
     return workers;
   }
 
-  /** Allocates the buffers of connections. */
-  ByteBufAllocator allocator() {
-    return BUFFERS;
-  }
-
   /** A server socket for {@code address} of the kind that belongs to the loops, not bound yet. */
   ServerChannel newListener(ListenAddress address) {
     return address.socket().isPresent() ? UnixSocket.newListener() : listeners.get();
   }
 
-  /** Closes all sockets at once, ends the loops, and waits for that. */
+  /** Ends the loops once their connections have gone, and waits for that. */
   void stop() {
     Future<?> acceptorsEnd = acceptors.shutdownGracefully(0, 5, TimeUnit.SECONDS);
     Future<?> workersEnd = workers.shutdownGracefully(0, 5, TimeUnit.SECONDS);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.apigrpc.http2.ErrorCode;
-import io.cairn.apigrpc.http2.Http2Stream;
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.http2.ErrorCode;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.GrpcHeaders;
+import io.cairn.http2.grpc.MessageBuffer;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.grpc.Attributes;
@@ -12,7 +14,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.netty.buffer.ByteBuf;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 @OnLane("event loop of the connection")
 final class GrpcStream extends ServerCall<Bytes, Reply>
     implements Http2Stream.Listener, ResponseClient {
-  /** What precedes a message: whether it is compressed, and its length in four bytes. */
-  static final int PREFIX_BYTES = 5;
-
   /** By how much the clocks of a client and its call here may differ. */
   private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -116,19 +114,13 @@ final class GrpcStream extends ServerCall<Bytes, Reply>
 
   @Override
   public void sendHeaders(Metadata none) {
-    stream.writeHeaders(ResponseHeaders.HEADERS);
+    stream.writeHeaders(GrpcHeaders.RESPONSE);
     areHeadersSent = true;
   }
 
   @Override
   public void sendMessage(Reply message) {
-    int bytes = Math.toIntExact(PREFIX_BYTES + message.size());
-    ByteBuf shared = stream.tryWrite(bytes);
-    ByteBuf target = shared != null ? shared : stream.allocator().directBuffer(bytes);
-    message.writeTo(target.writeByte(0).writeInt(bytes - PREFIX_BYTES));
-    if (shared == null) {
-      stream.write(target, null);
-    }
+    MessageBuffer.send(stream, Math.toIntExact(message.size()), message::writeTo);
   }
 
   @Override
@@ -136,8 +128,11 @@ final class GrpcStream extends ServerCall<Bytes, Reply>
     if (requests != null) {
       requests.close(); // The trailers may have to wait for the client.
     }
-    stream.writeTrailers(
-        areHeadersSent ? ResponseHeaders.trailers(status) : ResponseHeaders.trailersOnly(status));
+    if (areHeadersSent) {
+      stream.writeTrailers(status.isOk() ? GrpcHeaders.SUCCESS : GrpcHeaders.trailers(status));
+    } else {
+      stream.writeTrailers(GrpcHeaders.trailersOnly(status));
+    }
   }
 
   @Override

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.apigrpc.http2.Http2Options;
+import io.cairn.grpctls.ServerSockets;
 import io.cairn.grpctls.TlsGate;
+import io.cairn.http2.Http2Handler;
+import io.cairn.http2.Http2Options;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
@@ -56,7 +58,7 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
   private volatile @Nullable Running running;
 
   /** What is there between start and stop. */
-  private record Running(EventLoops loops, CallEnvironment environment, ClientListener listener) {}
+  private record Running(EventLoops loops, CallEnvironment environment, ServerSockets sockets) {}
 
   /** A transport that is not started, and serves gRPC in plain text only. */
   public GrpcTransport(EventLog log, Optional<GrpcSettings> settings) {
@@ -113,12 +115,14 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     Function<Channel, List<ChannelHandler>> protocols =
         withFrontend(grpc(new MethodTable(services), environment, options), gateway);
     EventLoops loops = EventLoops.start(settings);
+    ServerSockets sockets = new ServerSockets(loops.acceptors().next());
     ClientListener listener =
         new ClientListener(
             loops,
             gate,
-            new ConnectionLimiter(options.connectionsMax(), loops.acceptors().next(), log));
-    running = new Running(loops, environment, listener);
+            new ConnectionLimiter(options.connectionsMax(), loops.acceptors().next(), log),
+            sockets);
+    running = new Running(loops, environment, sockets);
     try {
       List<InetSocketAddress> bound = new ArrayList<>();
       for (ListenAddress wanted : addresses) {
@@ -154,7 +158,8 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
             options.keepAliveMinMillis(),
             options.keepAliveIntervalMillis(),
             options.keepAliveTimeoutMillis());
-    return connection -> List.of(new GrpcConnection(connection, methods, environment, http2));
+    return connection ->
+        List.of(new Http2Handler(http2, new GrpcConnection(connection, methods, environment)));
   }
 
   /** Tells gRPC from HTTP/1.1, if there is a frontend for it. */
@@ -180,7 +185,7 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     if (toDrain == null) {
       return;
     }
-    ChannelGroupFuture end = toDrain.listener().close();
+    ChannelGroupFuture end = toDrain.sockets().drain();
     toDrain.environment().drain();
     var _ = end.awaitUninterruptibly(timeoutMillis);
   }
@@ -192,6 +197,7 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
       return;
     }
     running = null;
+    toStop.sockets().stop();
     toStop.loops().stop();
   }
 }

@@ -3,6 +3,7 @@ package io.cairn.apigrpc;
 
 import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.http2.grpc.MessageBuffer;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.LongRangeResult;
@@ -180,7 +181,7 @@ final class LongAnswer {
             .http2()
             .allocator()
             .directBuffer(
-                (int) (GrpcStream.PREFIX_BYTES + head.size() + fields.size() + tail.size()));
+                (int) (MessageBuffer.PREFIX_BYTES + head.size() + fields.size() + tail.size()));
     if (!begun) {
       begun = true;
       head.writeTo(bytes.writeByte(0).writeInt((int) size()));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.apigrpc.http2.Http2Connection;
+import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.OnLane;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -10,9 +10,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.Future;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -48,12 +46,12 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
           var _ = context.close();
         };
     timeout =
-        context.executor().schedule(close, Http2Connection.PREFACE_SECONDS_MAX, TimeUnit.SECONDS);
+        context.executor().schedule(close, Http2Handler.PREFACE_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (!(cause instanceof IOException || cause instanceof DecoderException)) {
+    if (!Http2Handler.isOfNetwork(cause)) {
       context.fireExceptionCaught(cause); // Not just a probe of the port that has gone.
     }
     var _ = context.close();

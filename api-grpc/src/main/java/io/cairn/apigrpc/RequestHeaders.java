@@ -3,8 +3,9 @@ package io.cairn.apigrpc;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cairn.apigrpc.http2.HeaderBlock;
-import io.cairn.apigrpc.http2.HeaderField;
+import io.cairn.http2.HeaderBlock;
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.grpc.GrpcHeaders;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import java.util.Arrays;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The headers of a gRPC request, divided into those of the protocol and the call's metadata. */
 final class RequestHeaders {
-  private static final String GRPC = ResponseHeaders.CONTENT_TYPE;
+  private static final String GRPC = GrpcHeaders.CONTENT_TYPE;
   private static final byte[][] NONE = {};
 
   private String method = "";
@@ -45,16 +46,16 @@ final class RequestHeaders {
   /** The response if this is not a request of gRPC that the server understands; else null. */
   @Nullable HeaderBlock refusal() {
     if (!isGrpc(contentType)) {
-      return ResponseHeaders.trailersOnly(415, StatusMapping.invalidContentType(contentType));
+      return GrpcHeaders.httpError(415, StatusMapping.invalidContentType(contentType));
     }
     if (!method.equals("POST")) {
-      return ResponseHeaders.trailersOnly(405, StatusMapping.invalidHttpMethod(method));
+      return GrpcHeaders.httpError(405, StatusMapping.invalidHttpMethod(method));
     }
     if (timeout != null && timeoutNanos == GrpcTimeout.MALFORMED) {
-      return ResponseHeaders.trailersOnly(400, StatusMapping.malformedTimeout(timeout));
+      return GrpcHeaders.httpError(400, StatusMapping.malformedTimeout(timeout));
     }
     if (!encoding.equals("identity") && !isGzip()) {
-      return ResponseHeaders.trailersOnly(StatusMapping.unknownEncoding(encoding));
+      return GrpcHeaders.trailersOnly(StatusMapping.unknownEncoding(encoding));
     }
     return null;
   }

@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import com.google.common.primitives.Ints;
-import io.cairn.apigrpc.http2.Http2Stream;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.MessageBuffer;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.grpc.Status;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -32,21 +29,17 @@ final class RequestReader {
   /** What a client may send on a call without admission: a small request fits. */
   static final int WINDOW_BYTES = RequestMemoryLimiter.SMALL_BYTES + 1024;
 
-  private static final int PREFIX_BYTES = GrpcStream.PREFIX_BYTES;
-
   /** The highest possible compression ratio. */
   private static final long INFLATION_MAX = 1032;
 
   private final Http2Stream stream;
   private final EventLoopCall call;
   private final boolean isGzip;
+  private final MessageBuffer held;
   private int wanted;
   private boolean hasEnded;
   private boolean isClosed;
   private boolean isDelivering;
-
-  /** What has arrived and was not passed on, from a prefix on; null instead of empty. */
-  private @Nullable ByteBuf held;
 
   /** Of the first held message, if it is large. */
   private RequestMemoryLimiter.@Nullable Place place;
@@ -61,6 +54,7 @@ final class RequestReader {
     this.stream = stream;
     this.call = call;
     this.isGzip = isGzip;
+    this.held = new MessageBuffer(stream.allocator());
     this.wanted = wanted;
   }
 
@@ -70,13 +64,12 @@ final class RequestReader {
       return;
     }
     hasEnded = isLast;
-    if (held == null && wanted > 0 && isOneMessage(data)) {
+    Bytes message = wanted > 0 ? held.bypass(data) : null;
+    if (message == null) {
+      call.run(() -> held.add(data));
+    } else {
       wanted--;
-      int from = data.offset();
-      call.onMessage(
-          Bytes.of(Arrays.copyOfRange(data.array(), from + PREFIX_BYTES, from + data.length())));
-    } else if (!data.isEmpty()) {
-      call.run(() -> hold(data));
+      call.onMessage(message);
     }
     deliver();
   }
@@ -84,7 +77,7 @@ final class RequestReader {
   /** The call wants {@code count} more messages. It gets none before this returns. */
   void request(int count) {
     wanted += count;
-    if (held != null && !isDelivering) {
+    if (!held.isEmpty() && !isDelivering) {
       deliverSoon();
     }
   }
@@ -92,25 +85,8 @@ final class RequestReader {
   /** Passes nothing on any more, and frees what is held. */
   void close() {
     isClosed = true;
-    dropHeld();
+    held.clear();
     leavePlace();
-  }
-
-  /** Most frames are exactly one message that is not compressed. */
-  private static boolean isOneMessage(Bytes data) {
-    byte[] bytes = data.array();
-    int at = data.offset();
-    return data.length() >= PREFIX_BYTES
-        && bytes[at] == 0
-        && Ints.fromBytes(bytes[at + 1], bytes[at + 2], bytes[at + 3], bytes[at + 4])
-            == data.length() - PREFIX_BYTES;
-  }
-
-  private void hold(Bytes data) {
-    if (held == null) {
-      held = stream.allocator().directBuffer(data.length());
-    }
-    held.discardSomeReadBytes().writeBytes(data.array(), data.offset(), data.length());
   }
 
   private void deliverSoon() {
@@ -120,8 +96,8 @@ final class RequestReader {
   private void deliver() {
     isDelivering = true;
     try {
-      while (held != null && wanted > 0) {
-        Bytes message = next(held);
+      while (!held.isEmpty() && wanted > 0) {
+        Bytes message = next();
         if (message == null) {
           break;
         }
@@ -136,20 +112,19 @@ final class RequestReader {
     if (isClosed) {
       return;
     }
-    if (held == null && hasEnded) {
+    if (held.isEmpty() && hasEnded) {
       close();
       call.onHalfClose();
-    } else if (stream.receiveWindow() < (WINDOW_BYTES - heldBytes()) / 2) {
-      stream.permit(WINDOW_BYTES - heldBytes());
+    } else if (stream.receiveWindow() < (WINDOW_BYTES - held.size()) / 2) {
+      stream.permit(WINDOW_BYTES - held.size());
     }
   }
 
   /** Removes the first message; null if it is incomplete, has to wait, or has ended the call. */
-  private @Nullable Bytes next(ByteBuf bytes) {
-    int at = bytes.readerIndex();
-    long length = bytes.readableBytes() < PREFIX_BYTES ? 0 : bytes.getUnsignedInt(at + 1);
-    long missing = PREFIX_BYTES + length - bytes.readableBytes();
-    int format = bytes.getUnsignedByte(at);
+  private @Nullable Bytes next() {
+    long length = held.length();
+    long missing = held.missing();
+    int format = held.format();
     if (format > (isGzip ? 1 : 0)) {
       return refuse(StatusMapping.unknownMessageFormat(format));
     }
@@ -164,26 +139,20 @@ final class RequestReader {
       return null;
     }
     if (missing > 0) {
-      awaitRest(bytes, (int) missing);
+      awaitRest((int) missing);
       return null;
     }
-    ByteBuf content = bytes.slice(at + PREFIX_BYTES, (int) length);
-    Bytes message = format == 0 ? Bytes.of(ByteBufUtil.getBytes(content)) : inflate(content);
+    Bytes message = format == 0 ? held.copy() : inflate();
     if (message != null) {
-      bytes.skipBytes(PREFIX_BYTES + (int) length);
-      if (isLarge || !bytes.isReadable()) {
-        // A few bytes must not keep the buffer of a large message.
-        held = bytes.isReadable() ? bytes.copy() : null;
-        bytes.release();
-      }
+      held.remove();
     }
     return message;
   }
 
   /** A message that turns out to be large is inflated again after its admission. */
-  private @Nullable Bytes inflate(ByteBuf content) {
+  private @Nullable Bytes inflate() {
     int limit = place == null ? RequestMemoryLimiter.SMALL_BYTES : bytesMax();
-    try (InputStream in = new GZIPInputStream(new ByteBufInputStream(content.duplicate()))) {
+    try (InputStream in = new GZIPInputStream(new ByteBufInputStream(held.content()))) {
       byte[] message = in.readNBytes(limit);
       if (in.read() < 0) {
         return Bytes.of(message);
@@ -194,7 +163,7 @@ final class RequestReader {
     if (place != null) {
       return refuse(StatusMapping.inflatedMessageTooLarge(limit));
     }
-    return admit(inflatedBytesMax(content.readableBytes())) ? inflate(content) : null;
+    return admit(inflatedBytesMax(held.length())) ? inflate() : null;
   }
 
   /** Inflating holds a message twice: in pieces, and whole. */
@@ -215,12 +184,12 @@ final class RequestReader {
     return place.isTaken();
   }
 
-  private void awaitRest(ByteBuf bytes, int missing) {
+  private void awaitRest(int missing) {
     if (stream.receiveWindow() < missing) {
-      stream.permit(place == null ? WINDOW_BYTES - heldBytes() : missing + WINDOW_BYTES);
+      stream.permit(place == null ? WINDOW_BYTES - held.size() : missing + WINDOW_BYTES);
     }
     if (place != null && stallCheck == null) {
-      bytes.ensureWritable(missing);
+      held.reserve();
       checkLater();
     }
   }
@@ -228,10 +197,10 @@ final class RequestReader {
   /** A client that does not send an admitted request must not block others. */
   private void checkLater() {
     RequestMemoryLimiter limiter = call.environment.requests();
-    int seen = heldBytes();
+    int seen = held.size();
     Runnable check =
         () -> {
-          if (heldBytes() == seen && limiter.isAwaited()) {
+          if (held.size() == seen && limiter.isAwaited()) {
             call.fail(new StoreException(new Reason.TooManyRequests()));
           } else {
             checkLater();
@@ -254,17 +223,6 @@ final class RequestReader {
       place.giveBack();
     }
     place = null;
-  }
-
-  private void dropHeld() {
-    if (held != null) {
-      held.release();
-      held = null;
-    }
-  }
-
-  private int heldBytes() {
-    return held == null ? 0 : held.readableBytes();
   }
 
   private int bytesMax() {

@@ -2,6 +2,7 @@
 package io.cairn.apigrpc;
 
 import io.cairn.apigrpc.wire.Replies;
+import io.cairn.http2.grpc.MessageBuffer;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WatchMessage;
@@ -24,14 +25,14 @@ final class WatchFrame {
 
   WatchFrame(WatchMessage message, List<Bytes> events) {
     byte[] fields = Replies.watchHead(message, StatusMapping::watchCancelReason).toByteArray();
-    head = new byte[GrpcStream.PREFIX_BYTES + fields.length];
+    head = new byte[MessageBuffer.PREFIX_BYTES + fields.length];
     eventBytes = WatchMemoryLimiter.sizeOf(events);
     ByteBuffer.wrap(head).put((byte) 0).putInt((int) messageBytes()).put(fields);
   }
 
   /** The length of the message, which gRPC bounds by 2 GiB. */
   long messageBytes() {
-    return head.length - GrpcStream.PREFIX_BYTES + eventBytes;
+    return head.length - MessageBuffer.PREFIX_BYTES + eventBytes;
   }
 
   /** The length of its events. */

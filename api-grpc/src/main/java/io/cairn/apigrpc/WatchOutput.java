@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.apigrpc.http2.ErrorCode;
-import io.cairn.apigrpc.http2.Http2Stream;
+import io.cairn.http2.ErrorCode;
+import io.cairn.http2.Http2Stream;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WatchMessage;

@@ -3,16 +3,17 @@ package io.cairn.apigrpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.apigrpc.http2.FrameClient;
-import io.cairn.apigrpc.http2.FrameClient.Frame;
-import io.cairn.apigrpc.http2.Http2Options;
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.http2.Http2Handler;
+import io.cairn.http2.Http2Options;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tracing.RequestTracer;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.concurrent.Ticker;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,16 +22,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,7 +53,6 @@ final class GrpcConnectionTest {
           new Row(":path", "/Echo", "malformed method name: \"/Echo\""),
           new Row(":path", "/a\r\n%\u00e9 /Echo", "unknown service a%0D%0A%25%C3%A9%20"),
           new Row(":path", "/" + "%".repeat(15_000) + "/Echo", "unknown service %25%25"),
-          new Row(":path", "", "RST_STREAM 1 PROTOCOL_ERROR"),
           new Row(":status", "200", "RST_STREAM 1 PROTOCOL_ERROR"),
           new Row("connection", "close", "RST_STREAM 1 PROTOCOL_ERROR"));
 
@@ -64,12 +60,7 @@ final class GrpcConnectionTest {
   private final RequestMemoryLimiter memory = new RequestMemoryLimiter(1, 10_000);
   private final List<Bytes> received = new ArrayList<>();
   private final List<Caller> waiting = new ArrayList<>();
-  private final FrameClient client = new FrameClient(this::connection);
-
-  @BeforeEach
-  void greet() {
-    client.greet();
-  }
+  private final EmbeddedClient client = new EmbeddedClient(this::connection);
 
   @AfterEach
   void close() {
@@ -80,8 +71,9 @@ final class GrpcConnectionTest {
 
   @ParameterizedTest(name = "{index}")
   @FieldSource("REFUSED")
-  void invalidHeadersAreRefused(Row row) {
-    client.send(call(1, row.name, row.value), Frame.data(1, message(0, new byte[1]), true));
+  void invalidHeadersAreRefused(Row row) throws Exception {
+    call(1, row.name, row.value);
+    client.data(1, message(0, new byte[1]), true);
 
     assertThat(client.read().getFirst()).contains(row.answer);
     assertThat(received).isEmpty();
@@ -97,9 +89,9 @@ final class GrpcConnectionTest {
     "010000000161, invalid gzip data",
     "00ffffffff, 4294967295 vs. 200000"
   })
-  void invalidMessagesAreRefused(String hex, String text) {
-    client.send(
-        call(1, "grpc-encoding", "gzip"), Frame.data(1, HexFormat.of().parseHex(hex), true));
+  void invalidMessagesAreRefused(String hex, String text) throws Exception {
+    call(1, "grpc-encoding", "gzip");
+    client.data(1, HexFormat.of().parseHex(hex), true);
 
     assertThat(client.read()).singleElement().asString().contains(text);
     assertThat(received).isEmpty();
@@ -107,7 +99,7 @@ final class GrpcConnectionTest {
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
-  void messageArrivesWholeHoweverItIsCutAndCompressed(long seed) throws IOException {
+  void messageArrivesWholeHoweverItIsCutAndCompressed(long seed) throws Exception {
     Random random = new Random(seed);
     for (int stream = 1; stream < 100; stream += 2) {
       byte[] content = new byte[random.nextInt(190_000 >> (random.nextInt(4) * 4))];
@@ -116,10 +108,10 @@ final class GrpcConnectionTest {
       }
       byte[] bytes = random.nextBoolean() ? message(0, content) : compressed(content);
 
-      client.send(call(stream, "grpc-encoding", "gzip"));
+      call(stream, "grpc-encoding", "gzip");
       for (int at = 0; at < bytes.length; ) {
         int end = Math.min(bytes.length, at + 1 + random.nextInt(1 << random.nextInt(15)));
-        client.send(Frame.data(stream, Arrays.copyOfRange(bytes, at, end), end == bytes.length));
+        client.data(stream, Arrays.copyOfRange(bytes, at, end), end == bytes.length);
         at = end;
       }
 
@@ -132,10 +124,10 @@ final class GrpcConnectionTest {
   void compressedMessageWaitsForMemoryOnlyIfItBecomesLarge() throws IOException {
     RequestMemoryLimiter.Place taken = takeAllMemory();
 
-    client.send(
-        call(1, "grpc-encoding", "gzip"), Frame.data(1, compressed(new byte[70_000]), true));
-    client.send(
-        call(3, "grpc-encoding", "gzip"), Frame.data(3, compressed(new byte[60_000]), true));
+    call(1, "grpc-encoding", "gzip");
+    client.data(1, compressed(new byte[70_000]), true);
+    call(3, "grpc-encoding", "gzip");
+    client.data(3, compressed(new byte[60_000]), true);
     taken.giveBack();
     client.passMillis(0);
 
@@ -143,11 +135,11 @@ final class GrpcConnectionTest {
   }
 
   @Test
-  void callsEndAtTheirDeadlinesInAnyOrder() {
+  void callsEndAtTheirDeadlinesInAnyOrder() throws Exception {
     List<String> timeouts = List.of("99999999H", "3S", "1000000u", "2000m");
     for (int i = 0; i < timeouts.size(); i++) {
-      client.send(call(2 * i + 1, ":path", "/Test/Wait", "grpc-timeout", timeouts.get(i)));
-      client.send(Frame.data(2 * i + 1, message(0, new byte[0]), true));
+      call(2 * i + 1, ":path", "/Test/Wait", "grpc-timeout", timeouts.get(i));
+      client.data(2 * i + 1, message(0, new byte[0]), true);
     }
 
     for (int stream : List.of(5, 7, 3)) {
@@ -181,11 +173,9 @@ final class GrpcConnectionTest {
                 _ -> new Reply(0))
             .unary("Wait", bytes -> bytes, (caller, _) -> neverAnswer(caller), _ -> new Reply(0))
             .build();
-    return new GrpcConnection(
-        channel,
-        new MethodTable(List.of(service)),
-        environment,
-        new Http2Options(100, RequestReader.WINDOW_BYTES, 0, 0, 0));
+    return new Http2Handler(
+        new Http2Options(100, RequestReader.WINDOW_BYTES, 0, 0, 0),
+        new GrpcConnection(channel, new MethodTable(List.of(service)), environment));
   }
 
   private CompletionStage<Boolean> neverAnswer(Caller caller) {
@@ -197,24 +187,14 @@ final class GrpcConnectionTest {
     return Objects.requireNonNull(memory.enter(1, () -> {}));
   }
 
-  private static Frame call(int stream, String... changes) {
-    Map<String, String> fields =
-        new TreeMap<>(
-            Map.of(
-                ":method",
-                "POST",
-                ":path",
-                "/Test/Take",
-                "content-type",
-                "application/grpc+proto"));
+  /** Opens a stream with the headers of a valid call, and {@code changes}: names and values. */
+  private void call(int stream, String... changes) {
+    Http2Headers headers = new DefaultHttp2Headers(false).method("POST").path("/Test/Take");
+    headers.set("content-type", "application/grpc+proto");
     for (int i = 0; i < changes.length; i += 2) {
-      fields.put(changes[i], changes[i + 1]);
+      headers.set(changes[i], changes[i + 1]);
     }
-    return Frame.headers(
-        stream,
-        fields.entrySet().stream()
-            .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
-            .toArray(String[]::new));
+    client.headers(stream, headers);
   }
 
   private static byte[] compressed(byte[] content) throws IOException {

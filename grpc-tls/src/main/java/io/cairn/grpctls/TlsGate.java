@@ -5,16 +5,11 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiationEvent;
-import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
-import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.util.AsciiString;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
@@ -74,26 +69,6 @@ public final class TlsGate {
     return security.offersTls() ? new Chooser(next, security) : new PlainOnly(next);
   }
 
-  /** Negotiates as {@code inner} does, after a successful check. */
-  public ProtocolNegotiator before(ProtocolNegotiator inner, Security security) {
-    return new ProtocolNegotiator() {
-      @Override
-      public AsciiString scheme() {
-        return inner.scheme();
-      }
-
-      @Override
-      public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        return before(inner.newHandler(grpc), security);
-      }
-
-      @Override
-      public void close() {
-        inner.close();
-      }
-    };
-  }
-
   /** The client of a connection that has passed; null unless a certificate authenticates it. */
   public static @Nullable TlsIdentity identityOf(Channel connection) {
     return connection.attr(IDENTITY).get();
@@ -102,7 +77,7 @@ public final class TlsGate {
   private void reject(ChannelHandlerContext connection, String reason) {
     unfinished.remove(connection.channel());
     log.rejected(connection.channel().remoteAddress(), reason);
-    // Closes from this handler towards the network, because gRPC's handlers behind it would send a
+    // Closes from this handler towards the network, because the handlers behind it would send a
     // farewell first.
     var _ = connection.close();
   }
@@ -140,7 +115,6 @@ public final class TlsGate {
   private final class Chooser extends ChannelInboundHandlerAdapter implements TlsHandshake.Outcome {
     private final ChannelHandler next;
     private final Security security;
-    private ProtocolNegotiationEvent negotiation = InternalProtocolNegotiationEvent.getDefault();
     private @Nullable Future<?> timeout;
 
     Chooser(ChannelHandler next, Security security) {
@@ -175,15 +149,6 @@ public final class TlsGate {
     }
 
     @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (event instanceof ProtocolNegotiationEvent begun) {
-        negotiation = begun; // gRPC's handler needs this event, and is not there yet.
-      } else {
-        context.fireUserEventTriggered(event);
-      }
-    }
-
-    @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       if (!(message instanceof ByteBuf bytes) || !bytes.isReadable()) {
         ReferenceCountUtil.release(message);
@@ -195,7 +160,6 @@ public final class TlsGate {
       } else if (security == Security.BOTH) {
         unfinished.remove(context.channel());
         context.pipeline().replace(this, null, next);
-        context.fireUserEventTriggered(negotiation);
         context.fireChannelRead(message);
       } else {
         ReferenceCountUtil.release(message);
@@ -217,7 +181,6 @@ public final class TlsGate {
               tasks,
               TimeUnit.SECONDS.toMillis(HANDSHAKE_SECONDS_MAX),
               next,
-              negotiation,
               this);
       context.pipeline().replace(this, null, handshake);
     }

@@ -2,7 +2,6 @@
 package io.cairn.grpctls;
 
 import io.cairn.spi.tls.TlsEngines;
-import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -26,7 +25,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private final SslHandler tls;
   private final ChannelHandler next;
   private final Outcome outcome;
-  private ProtocolNegotiationEvent negotiation;
   private boolean isOver;
 
   /** Receives the result of a handshake once, on the event loop of the connection. */
@@ -43,7 +41,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
    *
    * @param tasks computes its slow steps
    * @param next replaces this handler when the handshake has succeeded
-   * @param negotiation gRPC's information about the connection so far
    */
   TlsHandshake(
       TlsEngines engines,
@@ -51,12 +48,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       Executor tasks,
       long timeoutMillis,
       ChannelHandler next,
-      ProtocolNegotiationEvent negotiation,
       Outcome outcome) {
     this.engines = engines;
     this.tls = new SslHandler(engine, tasks);
     this.next = next;
-    this.negotiation = negotiation;
     this.outcome = outcome;
     tls.setHandshakeTimeoutMillis(timeoutMillis);
   }
@@ -90,7 +85,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     switch (event) {
-      case ProtocolNegotiationEvent begun -> negotiation = begun; // Kept for the next handler.
       case SslHandshakeCompletionEvent completion when completion.isSuccess() -> finish(context);
       case SslHandshakeCompletionEvent completion -> fail(context, completion.cause());
       default -> context.fireUserEventTriggered(event);
@@ -110,7 +104,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     isOver = true;
     outcome.succeeded(context.channel());
     context.pipeline().replace(this, null, next);
-    context.fireUserEventTriggered(negotiation);
   }
 
   private void fail(ChannelHandlerContext context, Throwable cause) {

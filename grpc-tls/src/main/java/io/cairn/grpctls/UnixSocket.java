@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.grpctls;
 
-import io.cairn.spi.tls.ListenAddress;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -30,7 +27,7 @@ public final class UnixSocket {
    *
    * @throws IOException if another server listens there, or if the file is no socket
    */
-  private static SocketAddress prepare(Path file) throws IOException {
+  static SocketAddress prepare(Path file) throws IOException {
     UnixDomainSocketAddress address = UnixDomainSocketAddress.of(file);
     try {
       BasicFileAttributes present =
@@ -54,33 +51,6 @@ public final class UnixSocket {
     } catch (IOException e) {
       return false; // Refused: the process that made the file has gone.
     }
-  }
-
-  /**
-   * What to bind in order to listen on {@code wanted}.
-   *
-   * @throws IOException if it is a Unix socket on which another server listens, or no socket
-   */
-  public static SocketAddress bindable(ListenAddress wanted) throws IOException {
-    Path file = wanted.socket().orElse(null);
-    return file == null ? wanted.address() : prepare(file);
-  }
-
-  /** The failure to listen on {@code wanted}, in Go's words, since scripts look for them. */
-  public static IOException failure(ListenAddress wanted, IOException cause) {
-    return new IOException(
-        wanted
-            .socket()
-            .map(file -> "listen unix " + file)
-            .orElseGet(() -> "listen tcp " + NetUtil.toSocketAddressString(wanted.address())),
-        cause);
-  }
-
-  /** The address that {@code wanted} has become: with its port, if it has one. */
-  public static InetSocketAddress bound(ListenAddress wanted, int port) {
-    return wanted.socket().isPresent()
-        ? wanted.address()
-        : new InetSocketAddress(wanted.address().getAddress(), port);
   }
 
   /** A server socket for such an address, not bound yet. */

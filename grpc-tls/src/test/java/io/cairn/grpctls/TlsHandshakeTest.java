@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
-import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -59,7 +58,6 @@ final class TlsHandshakeTest {
                 Runnable::run,
                 1000,
                 new ChannelInboundHandlerAdapter(),
-                InternalProtocolNegotiationEvent.getDefault(),
                 new Outcomes()));
 
     connection.pipeline().fireUserEventTriggered(SslHandshakeCompletionEvent.SUCCESS);

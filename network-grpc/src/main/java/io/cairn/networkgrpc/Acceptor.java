@@ -3,18 +3,16 @@ package io.cairn.networkgrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.network.PeerNetwork.Refusal;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Accepts streams that other members open, or rejects them with a reason. */
 @OnLane("peer-network")
@@ -36,47 +34,43 @@ final class Acceptor {
         new HandshakeValidator(environment.self(), table, environment.callbacks());
   }
 
-  /** Accepts or rejects a new stream. */
-  ServerCall.Listener<FrameBatch> accept(
-      Channel channel, ServerCall<FrameBatch, FrameBatch> call, Metadata headers) {
+  /** Accepts or rejects a new stream, which comes from the host {@code address}. */
+  void accept(Channel channel, Http2Stream stream, List<HeaderField> headers, String address) {
     Handshake handshake;
     try {
-      byte[] greeting = headers.get(PeerMethods.HELLO);
-      if (greeting == null) {
-        throw new MalformedInput("it sent no handshake");
-      }
-      handshake = Handshake.parse(greeting);
+      handshake = PeerMethods.handshakeIn(headers, "it sent no handshake");
     } catch (MalformedInput e) {
-      return refuse(call, addressOf(call), new Rejection(Refusal.UNINTELLIGIBLE, e.reason()));
+      refuse(stream, address, address, new Rejection(Refusal.UNINTELLIGIBLE, e.reason()));
+      return;
     }
     String caller = Long.toHexString(handshake.from());
     Rejection rejection = handshakeValidator.judge(handshake);
     if (rejection != null) {
-      return refuse(call, caller, rejection);
+      refuse(stream, address, caller, rejection);
+      return;
     }
     Peer known = table.find(handshake.from());
     Peer peer = known == null ? table.meet(handshake.from(), environment) : known;
     if (peer == null) {
-      return putOff(call);
+      stream.writeTrailers(
+          GrpcHeaders.trailersOnly(
+              Status.RESOURCE_EXHAUSTED.withDescription("too many unknown members are connected")));
+      return;
     }
     refused.remove(caller);
     if (known != null) {
       known.answerAt(handshake.urls());
     }
-    Inbound inbound = new Inbound(environment, peer, channel, call);
+    Inbound inbound = new Inbound(environment, peer, channel, stream);
     peer.accepted(channel, inbound, MemberIncarnation.of(handshake));
     if (known == null) {
-      peer.reach(
-          handshake
-              .urls()); // Registers the stream first, so that the peer is not removed if connecting
-      // back fails.
+      // After the stream is registered, so that the peer is not removed if connecting back fails.
+      peer.reach(handshake.urls());
     }
     inbound.open();
-    return inbound;
   }
 
-  private ServerCall.Listener<FrameBatch> refuse(
-      ServerCall<FrameBatch, FrameBatch> call, String caller, Rejection rejection) {
+  private void refuse(Http2Stream stream, String address, String caller, Rejection rejection) {
     if (!rejection.equals(refused.put(caller, rejection))) {
       environment
           .log()
@@ -86,38 +80,12 @@ final class Acceptor {
                   : "rejected stream from remote peer",
               field("local-member-id", Long.toHexString(environment.self().memberId())),
               field("remote-peer-id", caller),
-              field("remote-address", addressOf(call)),
+              field("remote-address", address),
               field("refusal", rejection.refusal().name()),
               field("error", rejection.text()));
     }
-    call.close(rejection.status(), rejection.trailers());
-    return new Ignoring();
+    stream.writeTrailers(GrpcHeaders.trailersOnly(rejection.status(), rejection.trailer()));
   }
-
-  /** Rejects a call because too many members are connected; the caller may try again. */
-  private static ServerCall.Listener<FrameBatch> putOff(ServerCall<FrameBatch, FrameBatch> call) {
-    call.close(
-        Status.RESOURCE_EXHAUSTED.withDescription("too many unknown members are connected"),
-        new Metadata());
-    return new Ignoring();
-  }
-
-  /** Rejects a call while this member is starting. */
-  static ServerCall.Listener<FrameBatch> notReady(ServerCall<FrameBatch, FrameBatch> call) {
-    call.close(Status.UNAVAILABLE.withDescription("the member is starting"), new Metadata());
-    return new Ignoring();
-  }
-
-  /** The address of the caller, without the port, which changes from call to call. */
-  private static String addressOf(ServerCall<FrameBatch, FrameBatch> call) {
-    @Nullable SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    return remote instanceof InetSocketAddress inet
-        ? inet.getAddress().getHostAddress()
-        : String.valueOf(remote);
-  }
-
-  /** Ignores further messages of a call that has been answered. */
-  static final class Ignoring extends ServerCall.Listener<FrameBatch> {}
 
   private static final class Refused extends LinkedHashMap<String, Rejection> {
     private static final long serialVersionUID = 1L;

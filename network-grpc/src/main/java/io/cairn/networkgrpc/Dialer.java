@@ -2,27 +2,22 @@
 package io.cairn.networkgrpc;
 
 import io.cairn.grpctls.TlsDialer;
-import io.grpc.Attributes;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Handler;
+import io.cairn.http2.grpc.GrpcHeaders;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 
 /** Creates connections to other members. */
 final class Dialer {
-  /** The flow-control window: bytes in flight that the other side has not consumed. */
-  private static final int FLOW_CONTROL_BYTES = 4 * 1024 * 1024;
-
-  private static final int METADATA_BYTES_MAX = 16 * 1024;
-
-  // Only a fallback for idle connections: links send pings themselves, and earlier.
-  private static final long KEEP_ALIVE_SECONDS = 10;
-  private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 5;
-
   private final NetworkLoop loop;
   private final PeerNetworkOptions options;
   private final PeerTls tls;
@@ -34,57 +29,61 @@ final class Dialer {
   }
 
   /**
-   * A new connection, established by its first call. It serves one attempt; the link decides when
-   * to retry, so gRPC's own retries are not used. Nor does gRPC look up the host: while a name
-   * server does not answer, that would hold a thread for each attempt.
+   * Begins a call of the method at {@code path}, on a new connection.
    *
    * @param address one of the host of {@code url}
    * @throws IOException if the URL requires TLS and this member has no certificate
    */
-  ManagedChannel dial(PeerUrl url, InetSocketAddress address) throws IOException {
-    NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address);
+  OutgoingCall call(
+      PeerUrl url,
+      InetSocketAddress address,
+      String path,
+      List<HeaderField> metadata,
+      OutgoingCall.Listener listener)
+      throws IOException {
+    String scheme = url.isSecure() ? "https" : "http";
+    String authority = NetUtil.toSocketAddressString(url.host(), url.port());
+    OutgoingCall call =
+        new OutgoingCall(
+            loop, options, GrpcHeaders.request(scheme, authority, path, metadata), listener);
+    ChannelHandler first = call.handler();
     if (url.isSecure()) {
-      TlsDialer.secure(
-          builder, tls.outgoing(), tls.nameOf(url), url.port(), options.silenceMillis());
-    } else {
-      builder.usePlaintext();
+      first =
+          TlsDialer.before(
+              first,
+              tls.outgoing(),
+              tls.nameOf(url),
+              url.port(),
+              options.silenceMillis(),
+              reason -> call.end(reason, null));
     }
-    builder
-        .eventLoopGroup(loop.group())
-        .channelType(loop.clientType(), InetSocketAddress.class)
-        .withOption(ChannelOption.TCP_NODELAY, true)
-        .withOption(
-            ChannelOption.CONNECT_TIMEOUT_MILLIS,
-            (int) Math.min(Integer.MAX_VALUE, options.silenceMillis()))
-        .executor(loop.callbacks())
-        .flowControlWindow(FLOW_CONTROL_BYTES)
-        .maxInboundMetadataSize(METADATA_BYTES_MAX)
-        .maxInboundMessageSize(options.messageBytesMax() + FrameBatch.BYTES_MAX)
-        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        // Members connect directly, even if the machine has a proxy configured.
-        .proxyDetector(_ -> null)
-        .disableServiceConfigLookUp()
-        .disableRetry()
-        .maxTraceEvents(0);
     InetAddress local = options.localAddress();
-    if (local != null) {
-      builder.localSocketPicker(new From(local));
-    }
-    return builder.build();
+    call.begin(
+        new Bootstrap()
+            .group(loop.group())
+            .channel(loop.clientType())
+            .disableResolver()
+            .option(ChannelOption.ALLOCATOR, Http2Handler.ALLOCATOR)
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                (int) Math.min(Integer.MAX_VALUE, options.silenceMillis()))
+            .handler(new WhenConnected(first))
+            .connect(address, local == null ? null : new InetSocketAddress(local, 0)));
+    return call;
   }
 
-  /** Binds outgoing connections to one of the machine's addresses. */
-  private static final class From extends NettyChannelBuilder.LocalSocketPicker {
-    private final InetSocketAddress address;
+  /** Replaces itself with a handler that needs a connected channel. */
+  private static final class WhenConnected extends ChannelInboundHandlerAdapter {
+    private final ChannelHandler next;
 
-    From(InetAddress address) {
-      this.address = new InetSocketAddress(address, 0);
+    WhenConnected(ChannelHandler next) {
+      this.next = next;
     }
 
     @Override
-    public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
-      return address;
+    public void channelActive(ChannelHandlerContext context) {
+      context.pipeline().replace(this, null, next);
     }
   }
 }

@@ -3,68 +3,67 @@ package io.cairn.networkgrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.store.Bytes;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stream opened by an accepted member.
  *
- * <p>The next batch is requested when the previous one has been processed, so that at most one is
- * held; and only while few requests wait for their answer and the member reads the responses.
+ * <p>Batches are read only while few requests wait for their answer and the member reads the
+ * responses.
  */
 @OnLane("peer-network")
-final class Inbound extends ServerCall.Listener<FrameBatch> {
+final class Inbound implements BatchStream.Receiver {
   private static final int UNANSWERED_MAX = 256;
 
   private final PeerEnvironment environment;
   private final Peer peer;
   private final Channel channel;
-  private final ServerCall<FrameBatch, FrameBatch> call;
+  private final Http2Stream stream;
+  private final BatchStream batches;
+  private boolean isOpened;
   private boolean isClosed;
-  private boolean isAsked;
   private int unanswered;
 
-  Inbound(
-      PeerEnvironment environment,
-      Peer peer,
-      Channel channel,
-      ServerCall<FrameBatch, FrameBatch> call) {
+  Inbound(PeerEnvironment environment, Peer peer, Channel channel, Http2Stream stream) {
     this.environment = environment;
     this.peer = peer;
     this.channel = channel;
-    this.call = call;
+    this.stream = stream;
+    this.batches = new BatchStream(stream, environment.options(), this);
   }
 
   /** Sends this member's handshake, after which the other one sends messages. */
   void open() {
-    Metadata headers = new Metadata();
-    headers.put(PeerMethods.HELLO, environment.handshakeFor(peer.id()).encode());
-    call.sendHeaders(headers);
-    askForMore();
+    stream.writeHeaders(
+        GrpcHeaders.response(PeerMethods.hello(environment.handshakeFor(peer.id()))));
+    isOpened = true;
   }
 
   @Override
-  public void onMessage(FrameBatch frameBatch) {
-    isAsked = false;
-    if (isClosed || !(frameBatch instanceof FrameBatch.Incoming incoming)) {
-      return;
-    }
+  public boolean isReading() {
+    return !isClosed && unanswered < UNANSWERED_MAX && stream.isWritable();
+  }
+
+  @Override
+  public void received(Bytes batch) {
     peer.heard();
-    peer.metrics().receivedBytes.add(incoming.bytes().length());
+    peer.metrics().receivedBytes.add(batch.length());
     try {
-      for (Frame frame : incoming.frames()) {
+      for (Frame frame : FrameBatch.parse(batch)) {
         if (isClosed) {
           return; // A receiver may have removed the member.
         }
         came(frame);
       }
-      askForMore();
     } catch (MalformedInput e) {
       peer.metrics().receivedFailures.increment();
       environment
@@ -73,7 +72,7 @@ final class Inbound extends ServerCall.Listener<FrameBatch> {
               "rejected stream from remote peer because it cannot be read",
               environment.between(
                   peer.id(), field("channel", channel.name()), field("error", e.reason())));
-      end(Status.INVALID_ARGUMENT.withDescription(e.reason()), new Metadata());
+      end(Status.INVALID_ARGUMENT.withDescription(e.reason()));
     } catch (RuntimeException e) {
       // A message that a receiver cannot process ends the stream, not the process: its sender may
       // be faulty.
@@ -83,9 +82,7 @@ final class Inbound extends ServerCall.Listener<FrameBatch> {
           .error(
               "cannot process a message of a remote peer",
               environment.between(peer.id(), field("channel", channel.name()), field("error", e)));
-      end(Status.INTERNAL.withDescription("the message could not be processed"), new Metadata());
-    } catch (Error e) {
-      throw environment.loop().fail(e);
+      end(Status.INTERNAL.withDescription("the message could not be processed"));
     }
   }
 
@@ -96,8 +93,8 @@ final class Inbound extends ServerCall.Listener<FrameBatch> {
       case REQUEST -> respond(frame.id(), frame.payload());
       case PING -> {
         // A caller that does not read responses gets none, so that none accumulate.
-        if (call.isReady()) {
-          call.sendMessage(FrameBatch.of(Frame.PONG));
+        if (stream.isWritable()) {
+          BatchStream.send(stream, List.of(Frame.PONG));
         }
       }
       case ANSWER, FAILURE, PONG ->
@@ -136,50 +133,37 @@ final class Inbound extends ServerCall.Listener<FrameBatch> {
     } else {
       frame = new Frame(Frame.Kind.ANSWER, id, result);
     }
-    call.sendMessage(FrameBatch.of(frame));
-    askForMore();
-  }
-
-  private void askForMore() {
-    if (!isAsked && !isClosed && unanswered < UNANSWERED_MAX && call.isReady()) {
-      isAsked = true;
-      call.request(1);
-    }
+    BatchStream.send(stream, List.of(frame));
+    batches.deliver();
   }
 
   @Override
-  public void onReady() {
-    askForMore();
+  public void writable() {
+    batches.deliver();
   }
 
   @Override
-  public void onHalfClose() {
-    end(Status.OK, new Metadata());
+  public void finished() {
+    end(Status.OK);
   }
 
-  /** The member has disconnected, or gRPC has refused its message. */
   @Override
-  public void onCancel() {
+  public void closed(String reason) {
     if (!isClosed) {
       environment
           .log()
           .info(
               "lost TCP streaming connection with remote peer",
-              environment.between(peer.id(), field("stream-reader-type", channel.name())));
+              environment.between(
+                  peer.id(), field("stream-reader-type", channel.name()), field("error", reason)));
+      isClosed = true;
+      peer.ended(channel, this);
     }
-    isClosed = true;
-    peer.ended(channel, this);
-  }
-
-  @Override
-  public void onComplete() {
-    isClosed = true;
-    peer.ended(channel, this);
   }
 
   /** Ends the stream; the member may open another. */
   void close(String reason) {
-    end(Status.UNAVAILABLE.withDescription(reason), new Metadata());
+    end(Status.UNAVAILABLE.withDescription(reason));
   }
 
   /** Ends the stream, with a rejection if there is one. */
@@ -187,14 +171,17 @@ final class Inbound extends ServerCall.Listener<FrameBatch> {
     if (why == null) {
       close(reason);
     } else {
-      end(why.status(), why.trailers());
+      end(why.status(), why.trailer());
     }
   }
 
-  private void end(Status status, Metadata trailers) {
+  private void end(Status status, HeaderField... metadata) {
     if (!isClosed) {
       isClosed = true;
-      call.close(status, trailers);
+      stream.writeTrailers(
+          isOpened
+              ? GrpcHeaders.trailers(status, metadata)
+              : GrpcHeaders.trailersOnly(status, metadata));
       peer.ended(channel, this);
     }
   }

@@ -3,12 +3,11 @@ package io.cairn.networkgrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.http2.HeaderField;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
+import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -235,18 +234,23 @@ final class Link {
   }
 
   private void connect(PeerUrl url, List<InetSocketAddress> found, int choice) {
-    ManagedChannel connection;
+    ConnectionAttempt connectionAttempt;
     try {
       if (found.isEmpty()) {
         throw new UnknownHostException("no address is known for this name");
       }
-      connection = environment.dialer().dial(url, found.get(choice % found.size()));
+      connectionAttempt =
+          new ConnectionAttempt(
+              this,
+              environment,
+              url,
+              found.get(choice % found.size()),
+              PeerMethods.of(channel),
+              environment.handshakeFor(peer.id()));
     } catch (IllegalArgumentException | IOException e) {
       pause("cannot connect to '" + url.host() + "': " + e.getMessage(), null);
       return;
     }
-    ConnectionAttempt connectionAttempt =
-        new ConnectionAttempt(this, environment.loop(), url, connection, PeerMethods.of(channel));
     current = connectionAttempt;
     timer =
         environment
@@ -255,7 +259,6 @@ final class Link {
                 TimeUnit.MILLISECONDS.toNanos(environment.options().silenceMillis()),
                 environment.loop(),
                 () -> failed(connectionAttempt, "no answer to the handshake", null));
-    connectionAttempt.start(environment.handshakeFor(peer.id()));
     if (url.literal() == null) {
       lookUpLater(connectionAttempt, found);
     }
@@ -308,13 +311,13 @@ final class Link {
     if (state == State.IDLE) {
       connect();
     } else if (state == State.UP && connectionAttempt != null) {
-      while (connectionAttempt.isReady()) {
+      while (connectionAttempt.call().isWritable()) {
         List<Frame> frameBatch = outbox.take(FrameBatch.BYTES_MAX);
         if (frameBatch.isEmpty()) {
           break;
         }
         peer.metrics().sent(frameBatch);
-        connectionAttempt.send(new FrameBatch.Outgoing(frameBatch));
+        connectionAttempt.call().send(frameBatch);
       }
     }
   }
@@ -327,17 +330,15 @@ final class Link {
   }
 
   /** The member has sent its handshake. */
-  void greeted(ConnectionAttempt connectionAttempt, Metadata headers) {
+  void greeted(ConnectionAttempt connectionAttempt, List<HeaderField> headers) {
     if (connectionAttempt != current) {
       return;
     }
     Handshake handshake;
     try {
-      byte[] greeting = headers.get(PeerMethods.HELLO);
-      if (greeting == null) {
-        throw new MalformedInput("the endpoint is not a Cairn peer: it sent no handshake");
-      }
-      handshake = Handshake.parse(greeting);
+      handshake =
+          PeerMethods.handshakeIn(
+              headers, "the endpoint is not a Cairn peer: it sent no handshake");
     } catch (MalformedInput e) {
       failed(connectionAttempt, e.reason(), null);
       return;
@@ -380,7 +381,7 @@ final class Link {
     }
     unheardTicks = peer.takeHeard() ? 0 : unheardTicks + 1;
     if (pingTicks < 0) {
-      connectionAttempt.send(FrameBatch.of(Frame.PING));
+      connectionAttempt.call().send(List.of(Frame.PING));
       pingTicks = 0;
       pingNanos = environment.time().nanos();
     } else if (++pingTicks
@@ -393,12 +394,12 @@ final class Link {
   }
 
   /** A response has arrived. */
-  void came(ConnectionAttempt connectionAttempt, FrameBatch frameBatch) {
-    if (connectionAttempt != current || !(frameBatch instanceof FrameBatch.Incoming incoming)) {
+  void came(ConnectionAttempt connectionAttempt, Bytes batch) {
+    if (connectionAttempt != current) {
       return;
     }
     try {
-      for (Frame frame : incoming.frames()) {
+      for (Frame frame : FrameBatch.parse(batch)) {
         switch (frame.kind()) {
           case ANSWER -> peer.requests().answered(frame.id(), frame.payload());
           case FAILURE ->
@@ -411,7 +412,6 @@ final class Link {
               throw new MalformedInput("a " + frame.kind() + " where only answers come");
         }
       }
-      connectionAttempt.askForMore();
     } catch (MalformedInput e) {
       failed(connectionAttempt, e.reason(), null);
     }
@@ -433,7 +433,7 @@ final class Link {
     boolean wasUp = state == State.UP;
     current = null;
     cancelTimer();
-    connectionAttempt.close(reason);
+    connectionAttempt.call().close();
     if (wasUp) {
       environment
           .log()
@@ -470,7 +470,7 @@ final class Link {
   }
 
   /** Sends queued frames if that is possible at once, and closes the link for good. */
-  void close(String reason) {
+  void close() {
     if (state == State.UP) {
       drain();
     }
@@ -481,15 +481,9 @@ final class Link {
     ConnectionAttempt connectionAttempt = current;
     current = null;
     if (connectionAttempt != null) {
-      connectionAttempt.finish(reason);
+      connectionAttempt.call().finish();
+      connectionAttempt.call().close();
     }
-  }
-
-  /** Describes a status for operators. */
-  static String describe(Status status) {
-    Throwable cause = status.getCause();
-    String text = cause == null ? status.getDescription() : cause.getMessage();
-    return text == null ? status.getCode().name() : text;
   }
 
   private void cancelTimer() {

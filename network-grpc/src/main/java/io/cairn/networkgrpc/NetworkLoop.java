@@ -18,7 +18,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -45,7 +44,7 @@ final class NetworkLoop implements Lane {
     this.loop = group.next();
   }
 
-  /** For gRPC, which needs a group. */
+  /** For Netty, which needs a group. */
   EventLoopGroup group() {
     return group;
   }
@@ -58,17 +57,6 @@ final class NetworkLoop implements Lane {
   /** The type of socket for the loop. */
   Class<? extends Channel> clientType() {
     return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
-  }
-
-  /** Runs callbacks of gRPC: at once if called on this thread, as most are. */
-  Executor callbacks() {
-    return task -> {
-      if (loop.inEventLoop()) {
-        task.run();
-      } else {
-        execute(task);
-      }
-    };
   }
 
   @Override
@@ -97,7 +85,7 @@ final class NetworkLoop implements Lane {
     }
   }
 
-  /** Ends the process because of an error that gRPC would only log. */
+  /** Ends the process because of an error that Netty would only log. */
   Error fail(Error failure) {
     return exit.fail("a task on lane '" + name() + "' failed", failure);
   }

@@ -304,7 +304,7 @@ final class Peer {
   void close(@Nullable Rejection why) {
     String reason = why == null ? "the member stops" : why.text();
     for (Link link : links.values()) {
-      link.close(reason);
+      link.close();
     }
     connectedSince = null;
     pendingRequests.failAll(reason);

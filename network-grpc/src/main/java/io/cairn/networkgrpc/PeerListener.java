@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.grpctls.ServerSockets;
 import io.cairn.grpctls.TlsGate;
 import io.cairn.grpctls.UnixSocket;
+import io.cairn.http2.Endpoint;
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Handler;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.network.PeerNetwork.Channel;
-import io.cairn.spi.store.Bytes;
+import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.tls.ListenAddress;
-import io.grpc.Metadata;
-import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
-import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,26 +31,10 @@ import org.jspecify.annotations.Nullable;
  * response that the member is starting.
  */
 final class PeerListener {
-  private static final int FLOW_CONTROL_BYTES = 4 * 1024 * 1024;
-  private static final int METADATA_BYTES_MAX = 16 * 1024;
   private static final int BACKLOG = 128;
 
-  /** A member needs one call per connection. */
-  private static final int CALLS_PER_CONNECTION = 8;
-
-  /**
-   * The number of aborted calls that a connection may have. When this member ends a call, up to 4
-   * MiB may be in flight, and each of their frames is answered with a reset.
-   */
-  private static final int RESETS_MAX = 1000;
-
-  private static final int RESETS_SECONDS = 10;
-
-  private static final long HANDSHAKE_SECONDS = 5;
-  private static final long IDLE_SECONDS = 60;
-  private static final long KEEP_ALIVE_SECONDS = 10;
-  private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 5;
-  private static final long PERMITTED_PING_SECONDS = 5;
+  /** How often a connection is looked at, and closed if it has no stream of a member. */
+  private static final long IDLE_SECONDS = 30;
 
   private final NetworkLoop loop;
   private final PeerNetworkOptions options;
@@ -57,7 +44,7 @@ final class PeerListener {
   private final EventLog log;
 
   // Both guarded by this, so that a stop during the start leaves nothing bound.
-  private final List<Server> servers = new ArrayList<>();
+  private final ServerSockets sockets;
   private boolean isStopped;
 
   // Written once when the network starts, read by the loop.
@@ -72,6 +59,7 @@ final class PeerListener {
       EventLog log) {
     this.pages = pages;
     this.loop = loop;
+    this.sockets = new ServerSockets(loop.group().next());
     this.options = options;
     this.tls = tls;
     this.callbacks = callbacks;
@@ -89,86 +77,36 @@ final class PeerListener {
     if (isStopped) {
       throw new IOException("the peer network has been stopped");
     }
-    ServerServiceDefinition service = service();
     PeerPort port = new PeerPort(options.connectionsMax(), pages, log);
     TlsGate gate = tls.gate(addresses, log);
     List<InetSocketAddress> bound = new ArrayList<>();
     for (ListenAddress wanted : addresses) {
       try {
-        Server server = open(wanted, service, gate.before(port, wanted.security()));
-        servers.add(server);
-        bound.add(UnixSocket.bound(wanted, server.getPort()));
+        bound.add(open(wanted, gate, port));
       } catch (IOException e) {
         stop();
-        throw UnixSocket.failure(wanted, e);
+        throw e;
       }
     }
     return List.copyOf(bound);
   }
 
-  private Server open(
-      ListenAddress address, ServerServiceDefinition service, ProtocolNegotiator protocols)
+  private InetSocketAddress open(ListenAddress address, TlsGate gate, PeerPort port)
       throws IOException {
-    // Null sets nothing: Netty warns of options on each connection that does not have them.
-    @Nullable Boolean ofTcp = address.socket().isPresent() ? null : Boolean.TRUE;
-    return NettyServerBuilder.forAddress(UnixSocket.bindable(address))
-        .bossEventLoopGroup(loop.group())
-        .workerEventLoopGroup(loop.group())
-        .channelFactory(address.socket().isPresent() ? UnixSocket::newListener : loop::newListener)
-        .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
-        .withChildOption(ChannelOption.TCP_NODELAY, ofTcp)
-        .withChildOption(ChannelOption.SO_KEEPALIVE, ofTcp)
-        .protocolNegotiator(protocols)
-        .directExecutor()
-        .addService(service)
-        .flowControlWindow(FLOW_CONTROL_BYTES)
-        .maxInboundMetadataSize(METADATA_BYTES_MAX)
-        .maxInboundMessageSize(options.messageBytesMax() + FrameBatch.BYTES_MAX)
-        .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
-        .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
-        .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
-        .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .permitKeepAliveTime(PERMITTED_PING_SECONDS, TimeUnit.SECONDS)
-        .permitKeepAliveWithoutCalls(true)
-        .build()
-        .start();
-  }
-
-  private ServerServiceDefinition service() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(PeerMethods.SERVICE)
-            .addMethod(PeerMethods.DESCRIBE, this::describe);
-    for (Channel channel : Channel.values()) {
-      ServerCallHandler<FrameBatch, FrameBatch> streams =
-          (call, headers) -> accept(channel, call, headers);
-      service.addMethod(PeerMethods.of(channel), streams);
-    }
-    return service.build();
-  }
-
-  private ServerCall.Listener<FrameBatch> accept(
-      Channel channel, ServerCall<FrameBatch, FrameBatch> call, Metadata headers) {
-    Acceptor present = acceptor;
-    try {
-      return present == null ? Acceptor.notReady(call) : present.accept(channel, call, headers);
-    } catch (Error e) {
-      throw loop.fail(e);
-    }
-  }
-
-  /** Responds without reading the request, which is always the same. */
-  private ServerCall.Listener<FrameBatch> describe(
-      ServerCall<FrameBatch, FrameBatch> call, Metadata headers) {
-    if (acceptor == null) {
-      return Acceptor.notReady(call);
-    }
-    Bytes description = callbacks.description.get();
-    call.sendHeaders(new Metadata());
-    call.sendMessage(FrameBatch.of(Frame.message(description)));
-    call.close(Status.OK, new Metadata());
-    return new Acceptor.Ignoring();
+    ServerBootstrap listener =
+        new ServerBootstrap()
+            .group(loop.group())
+            .channelFactory(
+                () -> address.socket().isPresent() ? UnixSocket.newListener() : loop.newListener())
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .childOption(ChannelOption.ALLOCATOR, Http2Handler.ALLOCATOR);
+    return sockets.bind(
+        address,
+        listener,
+        connection ->
+            gate.before(
+                port.before(() -> new Http2Handler(PeerMethods.HTTP2, new Calls(connection))),
+                address.security()));
   }
 
   /** Accepts streams of members from now on. */
@@ -176,11 +114,78 @@ final class PeerListener {
     acceptor = present;
   }
 
-  /**
-   * Releases the addresses and begins to close all connections; they are closed once the loop ends.
-   */
+  /** Releases the addresses and closes all connections. */
   synchronized void stop() {
     isStopped = true;
-    servers.forEach(Server::shutdownNow);
+    sockets.stop();
+  }
+
+  /** Dispatches the calls of one connection. */
+  private final class Calls implements Endpoint.Server {
+    /** Without the port, which changes from call to call. */
+    private final String address;
+
+    private final Future<?> idleCheck;
+
+    /** The streams of members that may still be open. */
+    private final List<Http2Stream> streams = new ArrayList<>();
+
+    Calls(Channel connection) {
+      address =
+          connection.remoteAddress() instanceof InetSocketAddress inet
+              ? inet.getAddress().getHostAddress()
+              : String.valueOf(connection.remoteAddress());
+      Runnable check =
+          () -> {
+            if (streams.stream().allMatch(Http2Stream::isClosed)) {
+              var _ = connection.close();
+            }
+          };
+      idleCheck =
+          connection
+              .eventLoop()
+              .scheduleWithFixedDelay(check, IDLE_SECONDS, IDLE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void open(Http2Stream stream, List<HeaderField> headers) {
+      String path = HeaderField.find(headers, ":path");
+      PeerNetwork.Channel channel = PeerMethods.channelAt(path);
+      Acceptor present = acceptor;
+      if (present == null) {
+        stream.writeTrailers(
+            GrpcHeaders.trailersOnly(Status.UNAVAILABLE.withDescription("the member is starting")));
+      } else if (channel != null) {
+        streams.removeIf(Http2Stream::isClosed);
+        streams.add(stream);
+        present.accept(channel, stream, headers, address);
+      } else if (PeerMethods.DESCRIBE.equals(path)) {
+        // Without reading the request, which is always the same.
+        stream.writeHeaders(GrpcHeaders.RESPONSE);
+        BatchStream.send(stream, List.of(Frame.message(callbacks.description.get())));
+        stream.writeTrailers(GrpcHeaders.SUCCESS);
+      } else {
+        stream.writeTrailers(
+            GrpcHeaders.trailersOnly(
+                Status.UNIMPLEMENTED.withDescription(
+                    "this is a peer URL, which does not serve " + path + "; use a client URL")));
+      }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+      if (failure instanceof Error error) {
+        throw loop.fail(error);
+      }
+      log.error(
+          "cannot serve a connection on the peer endpoint",
+          field("remote-address", address),
+          field("error", failure));
+    }
+
+    @Override
+    public void closed(String reason) {
+      idleCheck.cancel(false);
+    }
   }
 }

@@ -1,49 +1,66 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Options;
 import io.cairn.spi.network.PeerNetwork;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The gRPC methods between members. */
+/** The gRPC methods between members, and their connections. */
 final class PeerMethods {
+  /** Requests the description of the cluster; open to every client. */
+  static final String DESCRIBE = "/cairn.Peer/Describe";
 
-  /** Their service. */
-  static final String SERVICE = "cairn.Peer";
+  /**
+   * A member needs one stream per connection. The pings are a fallback for idle connections: links
+   * send their own, and earlier.
+   */
+  static final Http2Options HTTP2 =
+      new Http2Options(8, BatchStream.WINDOW_BYTES, 5_000, 10_000, 5_000);
 
   /** The handshake, in the headers of both sides. */
-  static final Metadata.Key<byte[]> HELLO =
-      Metadata.Key.of("cairn-hello-bin", Metadata.BINARY_BYTE_MARSHALLER);
-
-  /** Requests the description of the cluster; open to every client. */
-  static final MethodDescriptor<FrameBatch, FrameBatch> DESCRIBE =
-      method("Describe", MethodType.UNARY);
-
-  private static final MethodDescriptor<FrameBatch, FrameBatch> CONSENSUS =
-      method("Consensus", MethodType.BIDI_STREAMING);
-  private static final MethodDescriptor<FrameBatch, FrameBatch> SNAPSHOT =
-      method("Snapshot", MethodType.BIDI_STREAMING);
-  private static final MethodDescriptor<FrameBatch, FrameBatch> KERNEL =
-      method("Kernel", MethodType.BIDI_STREAMING);
+  private static final String HELLO = "cairn-hello-bin";
 
   private PeerMethods() {}
 
-  /** The method of a channel's streams. */
-  static MethodDescriptor<FrameBatch, FrameBatch> of(PeerNetwork.Channel channel) {
+  /** The path of a channel's streams. */
+  static String of(PeerNetwork.Channel channel) {
     return switch (channel) {
-      case CONSENSUS -> CONSENSUS;
-      case SNAPSHOT -> SNAPSHOT;
-      case KERNEL -> KERNEL;
+      case CONSENSUS -> "/cairn.Peer/Consensus";
+      case SNAPSHOT -> "/cairn.Peer/Snapshot";
+      case KERNEL -> "/cairn.Peer/Kernel";
     };
   }
 
-  private static MethodDescriptor<FrameBatch, FrameBatch> method(String name, MethodType type) {
-    return MethodDescriptor.<FrameBatch, FrameBatch>newBuilder()
-        .setType(type)
-        .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
-        .setRequestMarshaller(FrameBatch.MARSHALLER)
-        .setResponseMarshaller(FrameBatch.MARSHALLER)
-        .build();
+  /** The channel whose streams have {@code path}. */
+  static PeerNetwork.@Nullable Channel channelAt(@Nullable String path) {
+    return Arrays.stream(PeerNetwork.Channel.values())
+        .filter(channel -> of(channel).equals(path))
+        .findAny()
+        .orElse(null);
+  }
+
+  /** The header that carries {@code handshake}. */
+  static HeaderField hello(Handshake handshake) {
+    return new HeaderField(
+        HELLO, Base64.getEncoder().withoutPadding().encodeToString(handshake.encode()));
+  }
+
+  /** The handshake in {@code headers}; {@code ifAbsent} is the complaint if there is none. */
+  static Handshake handshakeIn(List<HeaderField> headers, String ifAbsent) throws MalformedInput {
+    String text = HeaderField.find(headers, HELLO);
+    if (text == null) {
+      throw new MalformedInput(ifAbsent);
+    }
+    byte[] bytes;
+    try {
+      bytes = Base64.getDecoder().decode(text);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedInput("its handshake is not Base64: " + e.getMessage());
+    }
+    return Handshake.parse(bytes);
   }
 }

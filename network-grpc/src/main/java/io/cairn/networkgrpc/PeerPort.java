@@ -4,20 +4,19 @@ package io.cairn.networkgrpc;
 import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.util.AsciiString;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * {@link PeerPages}; other connections are closed, with a log line that names their origin.
  */
 @OnLane("peer-network")
-final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
+final class PeerPort {
   /** With what a connection of HTTP/2 begins (RFC 9113, 3.4). */
   private static final byte[] HTTP2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
+
+  private static final long PREFACE_SECONDS_MAX = 5;
 
   private final int connectionsMax;
   private final @Nullable PeerPages pages;
   private final EventLog log;
-  private final InternalProtocolNegotiator.ProtocolNegotiator plain =
-      InternalProtocolNegotiators.serverPlaintext();
   private int connections;
 
   /**
@@ -47,19 +46,9 @@ final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
     this.log = log;
   }
 
-  @Override
-  public AsciiString scheme() {
-    return plain.scheme();
-  }
-
-  @Override
-  public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+  /** A handler for one connection, which that of {@code grpc} replaces if it speaks HTTP/2. */
+  ChannelHandler before(Supplier<ChannelHandler> grpc) {
     return new Guard(grpc);
-  }
-
-  @Override
-  public void close() {
-    plain.close();
   }
 
   private void reject(ChannelHandlerContext connection, String reason) {
@@ -67,8 +56,6 @@ final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
         "rejected connection on peer endpoint",
         field("remote-addr", String.valueOf(connection.channel().remoteAddress())),
         field("error", reason));
-    // Closes from this handler towards the network, because gRPC's handlers behind it would send a
-    // farewell first.
     var _ = connection.close();
   }
 
@@ -77,14 +64,12 @@ final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
    * send nothing before them, but gRPC would send its settings at once.
    */
   private final class Guard extends ChannelInboundHandlerAdapter {
-    private final GrpcHttp2ConnectionHandler grpc;
+    private final Supplier<ChannelHandler> grpc;
 
-    /** The events that start gRPC; passed on when the connection is known to be from a member. */
-    private final List<Object> events = new ArrayList<>();
-
+    private @Nullable Future<?> timeout;
     private ByteBuf first = Unpooled.EMPTY_BUFFER;
 
-    Guard(GrpcHttp2ConnectionHandler grpc) {
+    Guard(Supplier<ChannelHandler> grpc) {
       this.grpc = grpc;
     }
 
@@ -94,19 +79,31 @@ final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
       var _ = context.channel().closeFuture().addListener(closed -> connections--);
       if (connections > connectionsMax) {
         reject(context, "there are " + connectionsMax + " connections already");
+      } else {
+        Runnable close =
+            () -> {
+              var _ = context.close();
+            };
+        timeout = context.executor().schedule(close, PREFACE_SECONDS_MAX, TimeUnit.SECONDS);
       }
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
+      if (timeout != null) {
+        timeout.cancel(false);
+      }
       // Not empty only if the connection has ended before its protocol was known.
       first.release();
       first = Unpooled.EMPTY_BUFFER;
     }
 
     @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      events.add(event);
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      if (!Http2Handler.isOfNetwork(cause)) {
+        context.fireExceptionCaught(cause);
+      }
+      var _ = context.close();
     }
 
     @Override
@@ -121,7 +118,7 @@ final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
         }
       }
       if (known == HTTP2.length) {
-        proceed(context, List.of(plain.newHandler(grpc)));
+        proceed(context, List.of(grpc.get()));
       }
     }
 
@@ -134,10 +131,6 @@ final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
         reject(context, "it does not speak HTTP/2");
         return;
       }
-      // The handlers that gRPC has added behind this one delay writes until they know the protocol.
-      while (context.pipeline().last() != this) {
-        var _ = context.pipeline().removeLast();
-      }
       proceed(context, handlers);
     }
 
@@ -148,7 +141,6 @@ final class PeerPort implements InternalProtocolNegotiator.ProtocolNegotiator {
       for (ChannelHandler handler : handlers.reversed()) {
         pipeline.addAfter(context.name(), null, handler);
       }
-      events.forEach(context::fireUserEventTriggered);
       context.fireChannelRead(bytes);
       context.fireChannelReadComplete();
       if (!context.isRemoved()) {

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import io.cairn.http2.HeaderField;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.store.Bytes;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -19,17 +15,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests the description of the cluster from the member at an address, on a new connection. */
 @OnLane("peer-network")
-final class PeerProbe extends ClientCall.Listener<FrameBatch> {
+final class PeerProbe implements OutgoingCall.Listener {
   private final String url;
-  private final ManagedChannel connection;
   private final CompletableFuture<Bytes> answer;
-  private @Nullable Bytes description;
-  private Scheduler.@Nullable Cancellable timeout;
+  private final OutgoingCall call;
+  private final Scheduler.Cancellable timeout;
 
-  private PeerProbe(String url, ManagedChannel connection, CompletableFuture<Bytes> answer) {
-    this.url = url;
-    this.connection = connection;
+  private PeerProbe(
+      Network network,
+      PeerUrl url,
+      InetSocketAddress address,
+      long timeoutNanos,
+      CompletableFuture<Bytes> answer)
+      throws IOException {
+    this.url = url.text();
     this.answer = answer;
+    this.call = network.dialer.call(url, address, PeerMethods.DESCRIBE, List.of(), this);
+    this.timeout = network.scheduler.after(timeoutNanos, network.loop, this::expired);
   }
 
   /** What a request needs of the network. */
@@ -64,71 +66,53 @@ final class PeerProbe extends ClientCall.Listener<FrameBatch> {
           }
         });
     try {
-      begin(network, url, addresses.getFirst(), share, first);
+      var _ = new PeerProbe(network, url, addresses.getFirst(), share, first);
     } catch (IOException e) {
       first.completeExceptionally(e);
     }
   }
 
-  private static void begin(
-      Network network,
-      PeerUrl url,
-      InetSocketAddress address,
-      long timeoutNanos,
-      CompletableFuture<Bytes> answer)
-      throws IOException {
-    ManagedChannel connection = network.dialer.dial(url, address);
-    PeerProbe peerProbe = new PeerProbe(url.text(), connection, answer);
-    peerProbe.timeout = network.scheduler.after(timeoutNanos, network.loop, peerProbe::expired);
-    ClientCall<FrameBatch, FrameBatch> call =
-        connection.newCall(PeerMethods.DESCRIBE, CallOptions.DEFAULT);
-    call.start(peerProbe, new Metadata());
-    call.sendMessage(new FrameBatch.Outgoing(List.of()));
-    call.halfClose();
-    call.request(
-        2); // A unary call ends only if a second message is requested, which never arrives.
+  @Override
+  public void writable() {
+    call.send(List.of());
+    call.finish();
   }
 
   @Override
-  public void onMessage(FrameBatch message) {
-    if (!(message instanceof FrameBatch.Incoming incoming)) {
-      return;
-    }
+  public void greeted(List<HeaderField> headers) {
+    // The description comes without a handshake.
+  }
+
+  @Override
+  public void received(Bytes batch) {
     try {
-      List<Frame> frames = incoming.frames();
-      if (frames.size() == 1 && frames.getFirst().kind() == Frame.Kind.MESSAGE) {
-        description = frames.getFirst().payload();
+      List<Frame> frames = FrameBatch.parse(batch);
+      if (frames.size() != 1 || frames.getFirst().kind() != Frame.Kind.MESSAGE) {
+        throw new MalformedInput("it is not one message");
       }
+      close();
+      answer.complete(frames.getFirst().payload());
     } catch (MalformedInput e) {
-      end(null, new IOException("'" + url + "' sent an invalid answer", e));
+      fail(new IOException("'" + url + "' sent an invalid answer", e));
     }
   }
 
   @Override
-  public void onClose(Status status, Metadata trailers) {
-    if (status.isOk() && description != null) {
-      end(description, null);
-    } else {
-      end(null, new IOException("'" + url + "' does not answer: " + Link.describe(status)));
-    }
+  public void ended(String reason, @Nullable Rejection rejection) {
+    fail(new IOException("'" + url + "' does not answer: " + reason));
   }
 
   private void expired() {
-    end(null, new TimeoutException("'" + url + "' has not answered in time"));
+    fail(new TimeoutException("'" + url + "' has not answered in time"));
   }
 
-  private void end(@Nullable Bytes result, @Nullable Exception failure) {
-    if (answer.isDone()) {
-      return;
-    }
-    if (timeout != null) {
-      timeout.cancel();
-    }
-    if (result != null) {
-      answer.complete(result);
-    } else if (failure != null) {
-      answer.completeExceptionally(failure);
-    }
-    connection.shutdownNow(); // Also ends the call at once; the answer has been processed.
+  private void fail(Exception failure) {
+    close();
+    answer.completeExceptionally(failure);
+  }
+
+  private void close() {
+    timeout.cancel();
+    call.close();
   }
 }

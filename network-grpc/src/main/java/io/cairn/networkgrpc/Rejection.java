@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.network.PeerNetwork.Refusal;
-import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,31 +15,28 @@ import org.jspecify.annotations.Nullable;
  */
 record Rejection(Refusal refusal, String text) {
 
-  private static final Metadata.Key<String> KIND =
-      Metadata.Key.of("cairn-refusal", Metadata.ASCII_STRING_MARSHALLER);
+  private static final String KIND = "cairn-refusal";
 
   /** The status with which the rejection ends the stream. */
   Status status() {
     return Status.FAILED_PRECONDITION.withDescription(text);
   }
 
-  /** The trailers of that status. */
-  Metadata trailers() {
-    Metadata trailers = new Metadata();
-    trailers.put(KIND, refusal.name());
-    return trailers;
+  /** The trailer beside that status. */
+  HeaderField trailer() {
+    return new HeaderField(KIND, refusal.name());
   }
 
   /** Decodes the end of a stream; null if it was not a rejection. */
-  static @Nullable Rejection of(Status status, @Nullable Metadata trailers) {
-    String kind = trailers == null ? null : trailers.get(KIND);
+  static @Nullable Rejection of(List<HeaderField> trailers) {
+    String kind = HeaderField.find(trailers, KIND);
     if (kind == null) {
       return null;
     }
-    String text = status.getDescription();
+    String text = GrpcHeaders.describe(trailers);
     for (Refusal refusal : Refusal.values()) {
       if (refusal.name().equals(kind)) {
-        return new Rejection(refusal, text == null ? kind : text);
+        return new Rejection(refusal, text);
       }
     }
     // A later version may have more reasons, which this one can only show. They must not count as

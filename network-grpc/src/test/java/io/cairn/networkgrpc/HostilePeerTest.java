@@ -17,6 +17,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Test;
  * sender.
  */
 final class HostilePeerTest {
+  static final Metadata.Key<byte[]> HELLO =
+      Metadata.Key.of("cairn-hello-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   @Test
   void connectionThatSpeaksSomethingElseIsClosed() throws Exception {
@@ -99,7 +102,7 @@ final class HostilePeerTest {
     try (TestMember one = new TestMember(1, 1).start();
         RawClient client = new RawClient(one)) {
       Metadata headers = new Metadata();
-      headers.put(PeerMethods.HELLO, new byte[] {0, 1, 0, 1, 7});
+      headers.put(HELLO, new byte[] {0, 1, 0, 1, 7});
 
       client.call(headers);
 
@@ -214,12 +217,19 @@ final class HostilePeerTest {
 
           @Override
           public byte[] parse(InputStream stream) {
-            return new byte[0];
+            try {
+              return stream.readAllBytes();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
           }
         };
 
-    private static final MethodDescriptor<byte[], byte[]> METHOD =
-        PeerMethods.of(Channel.CONSENSUS).toBuilder(AS_IT_IS, AS_IT_IS).build();
+    static final MethodDescriptor<byte[], byte[]> METHOD =
+        MethodDescriptor.newBuilder(AS_IT_IS, AS_IT_IS)
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .setFullMethodName("cairn.Peer/Consensus")
+            .build();
 
     final Events events = new Events();
     private final TestMember target;
@@ -239,8 +249,7 @@ final class HostilePeerTest {
     Metadata greeting(PeerIdentity self) {
       Metadata headers = new Metadata();
       headers.put(
-          PeerMethods.HELLO,
-          Handshake.of(self, target.self.memberId(), List.of(), Bytes.EMPTY).encode());
+          HELLO, Handshake.of(self, target.self.memberId(), List.of(), Bytes.EMPTY).encode());
       return headers;
     }
 

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.Seeds;
+import io.cairn.http2.HeaderField;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
-import io.grpc.Drainable;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -54,36 +52,30 @@ final class WireFormTest {
           + "05";
 
   private static List<Frame> read(byte[] bytes) throws MalformedInput {
-    return new FrameBatch.Incoming(Bytes.of(bytes)).frames();
+    return FrameBatch.parse(Bytes.of(bytes));
   }
 
   /** After UNWELCOME a member gives up its data directory; a later release may mean less by it. */
   @Test
   void unknownRefusalOfLaterReleaseIsOnlyShown() {
-    Metadata trailers = new Metadata();
-    trailers.put(
-        Metadata.Key.of("cairn-refusal", Metadata.ASCII_STRING_MARSHALLER), "TOO_MANY_OF_YOU");
-
     Rejection rejection =
-        Rejection.of(Status.FAILED_PRECONDITION.withDescription("try again"), trailers);
+        Rejection.of(
+            List.of(
+                new HeaderField("cairn-refusal", "TOO_MANY_OF_YOU"),
+                new HeaderField("grpc-message", "try again")));
 
     assertThat(rejection)
         .isEqualTo(new Rejection(PeerNetwork.Refusal.UNINTELLIGIBLE, "TOO_MANY_OF_YOU: try again"));
   }
 
   @Test
-  void framesAreWrittenAsTheyAlwaysWere() throws IOException {
-    ByteArrayOutputStream drained = new ByteArrayOutputStream();
+  void framesAreWrittenAsTheyAlwaysWere() {
+    ByteBuf written = Unpooled.buffer();
 
-    try (InputStream stream = FrameBatch.MARSHALLER.stream(new FrameBatch.Outgoing(FRAMES))) {
-      assertThat(stream.available()).isEqualTo(ENCODED.length() / 2);
-      assertThat(((Drainable) stream).drainTo(drained)).isEqualTo(ENCODED.length() / 2);
-      assertThat(stream.available()).isZero();
-    }
-    assertThat(HexFormat.of().formatHex(drained.toByteArray())).isEqualTo(ENCODED);
-    try (InputStream stream = FrameBatch.MARSHALLER.stream(new FrameBatch.Outgoing(FRAMES))) {
-      assertThat(stream.readAllBytes()).isEqualTo(drained.toByteArray());
-    }
+    FrameBatch.write(FRAMES, written);
+
+    assertThat(ByteBufUtil.hexDump(written)).isEqualTo(ENCODED);
+    assertThat(FrameBatch.sizeOf(FRAMES)).isEqualTo(written.readableBytes());
   }
 
   @Test

@@ -33,6 +33,7 @@ final class CodeRules {
     "..io.cairn.endtoend..",
     "..io.cairn.environment..",
     "..io.cairn.grpctls..",
+    "..io.cairn.http2..",
     "..io.cairn.junit..",
     "..io.cairn.simulator.command..",
     "..io.cairn.simulator.engines..",

@@ -128,8 +128,8 @@ final class ModuleRules {
       case "spi" -> true;
       case "apiprotos" -> from.equals("apigrpc") || from.equals("apihttp");
       case "apigrpc" -> from.equals("apihttp");
-      // What both need of TLS on Netty's connections is written once.
-      case "grpctls" -> from.equals("apigrpc") || from.equals("networkgrpc");
+      // What both need of TLS and HTTP/2 on Netty's connections is written once.
+      case "grpctls", "http2" -> from.equals("apigrpc") || from.equals("networkgrpc");
       default -> false;
     };
   }

@@ -25,7 +25,8 @@ final class Product {
   /** Interfaces to the class file format only. */
   private static final Pattern DESCRIPTIONS = Pattern.compile(".*/(package|module)-info\\.class");
 
-  private static final Pattern MODULE = Pattern.compile("(?:^|\\.)io\\.cairn\\.([a-z]+)(?:\\.|$)");
+  private static final Pattern MODULE =
+      Pattern.compile("(?:^|\\.)io\\.cairn\\.([a-z0-9]+)(?:\\.|$)");
 
   private Product() {}
 

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.grpctls;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.tls.ListenAddress;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.ChannelGroupFuture;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/** The sockets on which an endpoint listens, and the connections that they have accepted. */
+@ThreadSafe
+public final class ServerSockets {
+  private static final long STOP_MILLIS = 2_000;
+
+  private final ChannelGroup sockets;
+  private final ChannelGroup connections;
+
+  /** No sockets yet; they will run on {@code acceptor}. */
+  public ServerSockets(EventExecutor acceptor) {
+    this.sockets = new DefaultChannelGroup(acceptor);
+    // Once closed, it also closes a connection that was accepted in the last moment.
+    this.connections = new DefaultChannelGroup(acceptor, true);
+  }
+
+  /**
+   * Makes {@code listener} listen on {@code address}, a port or a Unix socket, and waits for that.
+   *
+   * @param handler makes the first handler of each connection
+   * @return the address with its port
+   * @throws IOException naming the address, if it cannot be bound
+   */
+  public InetSocketAddress bind(
+      ListenAddress address, ServerBootstrap listener, Function<Channel, ChannelHandler> handler)
+      throws IOException {
+    listener.childHandler(
+        new ChannelInitializer<>() {
+          @Override
+          protected void initChannel(Channel connection) {
+            connection.pipeline().addLast(handler.apply(connection));
+            var _ = connections.add(connection);
+          }
+        });
+    Path file = address.socket().orElse(null);
+    if (file == null) {
+      // A client that vanishes while it watches would otherwise keep its connection until there is
+      // an event for it.
+      listener.childOption(ChannelOption.SO_KEEPALIVE, true);
+    }
+    try {
+      ChannelFuture bound =
+          listener.bind(file == null ? address.address() : UnixSocket.prepare(file));
+      if (!bound.awaitUninterruptibly().isSuccess()) {
+        throw new IOException(bound.cause());
+      }
+      var _ = sockets.add(bound.channel());
+      return bound.channel().localAddress() instanceof InetSocketAddress inet
+          ? new InetSocketAddress(address.address().getAddress(), inet.getPort())
+          : address.address();
+    } catch (IOException e) {
+      // In Go's words, since scripts look for them.
+      throw new IOException(
+          file == null
+              ? "listen tcp " + NetUtil.toSocketAddressString(address.address())
+              : "listen unix " + file,
+          e);
+    }
+  }
+
+  /** Releases the addresses. Each connection closes when its responses have been sent. */
+  public ChannelGroupFuture drain() {
+    var _ = sockets.close().awaitUninterruptibly();
+    return connections.close();
+  }
+
+  /** Closes everything at once. An event loop that ends may leave its sockets open. */
+  public void stop() {
+    ChannelGroupFuture closed = drain();
+    for (Channel connection : connections) {
+      // From before the first handler, so that none can delay it.
+      ChannelHandlerContext first = connection.pipeline().firstContext();
+      if (first != null) {
+        var _ = first.close();
+      }
+    }
+    var _ = closed.awaitUninterruptibly(STOP_MILLIS);
+  }
+}

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import static io.cairn.http2.ProtocolViolation.require;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cuts the bytes of a connection into frames, and checks all that can be checked without knowing
+ * the streams.
+ *
+ * <p>Frames are parsed in an array of the event loop. Between reads a connection keeps only an
+ * incomplete frame or header block, outside the heap.
+ */
+@OnLane("event loop of the connection")
+final class FrameReader {
+  /** Receives well-formed frames. Arrays are valid until the method returns. */
+  interface Listener {
+    /** A header block is complete; {@code fields} is null if they are too large. */
+    void headers(int stream, @Nullable List<HeaderField> fields, boolean isLast)
+        throws ProtocolViolation;
+
+    /** Data has arrived; flow control counts {@code frameBytes}, which include the padding. */
+    void data(int stream, Bytes data, int frameBytes, boolean isLast) throws ProtocolViolation;
+
+    void reset(int stream) throws ProtocolViolation;
+
+    void setting(int identifier, long value) throws ProtocolViolation;
+
+    /** All settings of a frame have been passed on. */
+    void settingsEnded();
+
+    void ping(long payload, boolean isAck) throws ProtocolViolation;
+
+    void windowUpdate(int stream, int increment) throws ProtocolViolation;
+  }
+
+  private static final int PRIORITY_BYTES = 5;
+
+  /** Headers somewhat above their limit end their stream only; these end the connection. */
+  private static final int BLOCK_BYTES_MAX = 2 * HpackDecoder.LIST_BYTES_MAX;
+
+  private static final FastThreadLocal<byte[]> SCRATCH =
+      new FastThreadLocal<>() {
+        @Override
+        protected byte[] initialValue() {
+          return new byte[6 * Frames.PAYLOAD_BYTES_MAX]; // The largest read, behind a frame.
+        }
+      };
+
+  private final Listener listener;
+  private final ByteBufAllocator allocator;
+  private final HpackDecoder hpack = new HpackDecoder();
+  private int prefaceBytes;
+  private boolean hasSettings;
+  private boolean isClosed;
+
+  /** The beginning of a frame. Its capacity is the length at which parsing can continue. */
+  private @Nullable ByteBuf partial;
+
+  /** The fragments of a header block that CONTINUATION frames will complete. */
+  private @Nullable ByteBuf block;
+
+  private int blockStream;
+  private boolean blockIsLast;
+
+  FrameReader(Listener listener, ByteBufAllocator allocator, boolean isServer) {
+    this.prefaceBytes = isServer ? 0 : Frames.PREFACE.length();
+    this.listener = listener;
+    this.allocator = allocator;
+  }
+
+  /** Consumes {@code input}, which stays the caller's. */
+  void read(ByteBuf input) throws ProtocolViolation {
+    while (prefaceBytes < Frames.PREFACE.length() && input.isReadable()) {
+      require(
+          input.readByte() == Frames.PREFACE.charAt(prefaceBytes++),
+          "the preface of HTTP/2 is missing");
+    }
+    byte[] bytes = SCRATCH.get();
+    while (input.isReadable() && !isClosed) {
+      int kept = 0;
+      ByteBuf begun = partial;
+      if (begun != null) {
+        if (input.readableBytes() < begun.writableBytes()) {
+          begun.writeBytes(input);
+          return;
+        }
+        kept = begun.readableBytes();
+        partial = null;
+        begun.readBytes(bytes, 0, kept).release();
+      }
+      int count = Math.min(input.readableBytes(), bytes.length - kept);
+      input.readBytes(bytes, kept, count);
+      frames(bytes, kept + count);
+    }
+  }
+
+  /** Passes nothing on any more, and frees what is incomplete. */
+  void close() {
+    isClosed = true;
+    ReferenceCountUtil.release(partial);
+    ReferenceCountUtil.release(block);
+    partial = null;
+    block = null;
+  }
+
+  private void frames(byte[] bytes, int end) throws ProtocolViolation {
+    int at = 0;
+    while (at < end && !isClosed) {
+      int length = end - at < Frames.HEADER_BYTES ? 0 : intAt(bytes, at) >>> Byte.SIZE;
+      requireSize(length <= Frames.PAYLOAD_BYTES_MAX);
+      int size = Frames.HEADER_BYTES + length;
+      if (end - at < size) {
+        partial = allocator.directBuffer(size, size).writeBytes(bytes, at, end - at);
+        return;
+      }
+      frame(bytes, at, at + size);
+      at += size;
+    }
+  }
+
+  private void frame(byte[] bytes, int at, int to) throws ProtocolViolation {
+    int type = bytes[at + 3];
+    int flags = bytes[at + 4];
+    int stream = intAt(bytes, at + 5) & Integer.MAX_VALUE;
+    int from = at + Frames.HEADER_BYTES;
+    require(hasSettings || type == Frames.SETTINGS, "the first frame is not SETTINGS");
+    require(block == null || type == Frames.CONTINUATION, "a frame interrupts a header block");
+    switch (type) {
+      case Frames.DATA ->
+          listener.data(
+              stream, content(bytes, from, to, flags, 0), to - from, has(flags, Frames.END_STREAM));
+      case Frames.HEADERS -> {
+        int skipped = has(flags, Frames.PRIORITIZED) ? PRIORITY_BYTES : 0;
+        blockStream = stream;
+        blockIsLast = has(flags, Frames.END_STREAM);
+        fragment(content(bytes, from, to, flags, skipped), flags);
+      }
+      case Frames.CONTINUATION -> {
+        require(block != null && stream == blockStream, "CONTINUATION without its HEADERS");
+        fragment(Bytes.of(bytes, from, to - from), flags);
+      }
+      default -> control(type, flags, stream, ByteBuffer.wrap(bytes, from, to - from));
+    }
+  }
+
+  /** A payload without its padding, and without {@code skipped} bytes at its beginning. */
+  private static Bytes content(byte[] bytes, int from, int to, int flags, int skipped)
+      throws ProtocolViolation {
+    boolean isPadded = has(flags, Frames.PADDED);
+    int begin = from + skipped + (isPadded ? 1 : 0);
+    requireSize(begin <= to);
+    int end = isPadded ? to - (bytes[from] & 0xff) : to;
+    require(begin <= end, "the padding is longer than its frame");
+    return Bytes.of(bytes, begin, end - begin);
+  }
+
+  private void fragment(Bytes fragment, int flags) throws ProtocolViolation {
+    boolean isComplete = has(flags, Frames.END_HEADERS);
+    Bytes whole = fragment;
+    if (block != null || !isComplete) {
+      ByteBuf begun = block != null ? block : allocator.directBuffer();
+      block = begun;
+      require(
+          begun.readableBytes() + fragment.length() <= BLOCK_BYTES_MAX,
+          "a header block has more than " + BLOCK_BYTES_MAX + " bytes");
+      begun.writeBytes(fragment.array(), fragment.offset(), fragment.length());
+      if (!isComplete) {
+        return;
+      }
+      whole = Bytes.of(ByteBufUtil.getBytes(begun));
+      block = null;
+      begun.release();
+    }
+    int from = whole.offset();
+    listener.headers(
+        blockStream, hpack.decode(whole.array(), from, from + whole.length()), blockIsLast);
+  }
+
+  private void control(int type, int flags, int stream, ByteBuffer payload)
+      throws ProtocolViolation {
+    int length = payload.remaining();
+    switch (type) {
+      case Frames.WINDOW_UPDATE -> {
+        requireSize(length == Integer.BYTES);
+        listener.windowUpdate(stream, payload.getInt() & Integer.MAX_VALUE);
+      }
+      case Frames.RST_STREAM -> {
+        requireSize(length == Integer.BYTES);
+        listener.reset(stream);
+      }
+      case Frames.PING -> {
+        require(stream == 0, "PING on a stream");
+        requireSize(length == Long.BYTES);
+        listener.ping(payload.getLong(), has(flags, Frames.ACK));
+      }
+      case Frames.SETTINGS -> {
+        require(stream == 0, "SETTINGS on a stream");
+        settings(flags, payload);
+      }
+      case Frames.PRIORITY -> {
+        require(stream != 0, "PRIORITY without a stream");
+        requireSize(length == PRIORITY_BYTES);
+      }
+      case Frames.GOAWAY -> {
+        // It forbids further streams, and neither side here opens any.
+        require(stream == 0, "GOAWAY on a stream");
+        requireSize(length >= 2 * Integer.BYTES);
+      }
+      // Unknown types are ignored (5.5).
+      default -> require(type != Frames.PUSH_PROMISE, "PUSH_PROMISE, which is not enabled");
+    }
+  }
+
+  private void settings(int flags, ByteBuffer payload) throws ProtocolViolation {
+    if (has(flags, Frames.ACK)) {
+      requireSize(!payload.hasRemaining());
+      return;
+    }
+    requireSize(payload.remaining() % Frames.SETTING_BYTES == 0);
+    hasSettings = true;
+    while (payload.hasRemaining()) {
+      listener.setting(payload.getChar(), Integer.toUnsignedLong(payload.getInt()));
+    }
+    listener.settingsEnded();
+  }
+
+  private static boolean has(int flags, int flag) {
+    return (flags & flag) != 0;
+  }
+
+  private static int intAt(byte[] bytes, int at) {
+    return bytes[at] << 24
+        | (bytes[at + 1] & 0xff) << 16
+        | (bytes[at + 2] & 0xff) << 8
+        | (bytes[at + 3] & 0xff);
+  }
+
+  private static void requireSize(boolean isValid) throws ProtocolViolation {
+    if (!isValid) {
+      throw new ProtocolViolation(ErrorCode.FRAME_SIZE_ERROR, "a frame has an invalid length");
+    }
+  }
+}

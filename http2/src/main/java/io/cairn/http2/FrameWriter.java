@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cairn.spi.environment.OnLane;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the frames of a connection one behind the other, so that all responses of one turn of the
+ * event loop take one buffer and one system call.
+ *
+ * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. Other frames answer frames of the
+ * peer, so the connection is not read while more than {@link #UNSENT_BYTES_MAX} wait.
+ */
+@OnLane("event loop of the connection")
+final class FrameWriter {
+  static final int DATA_BYTES_MAX = 128 << 10;
+  static final int UNSENT_BYTES_MAX = 512 << 10;
+  private static final int BUFFER_BYTES_MIN = 2 << 10;
+  private static final int BUFFER_BYTES_MAX = 64 << 10;
+
+  /** Sets the size of the peer's dynamic table to zero (RFC 7541, 6.3). */
+  private static final int EMPTY_TABLE = 0x20;
+
+  private final ChannelHandlerContext context;
+  private final Runnable flushSoon;
+
+  /** The buffer that is being filled. An idle connection has none. */
+  private @Nullable Chunk current;
+
+  /** The bytes of frames that the operating system has not taken. */
+  private int unsentBytes;
+
+  private boolean isReadingPaused;
+  private boolean owesTableSize;
+  private long contentFrames;
+
+  /** Calls {@code flushSoon} when there are frames to flush, or when there is room again. */
+  FrameWriter(ChannelHandlerContext context, Runnable flushSoon) {
+    this.context = context;
+    this.flushSoon = flushSoon;
+  }
+
+  /** Whether another frame of data may be written. */
+  boolean hasRoom() {
+    return unsentBytes < DATA_BYTES_MAX;
+  }
+
+  /** Counts the frames of headers and data. */
+  long contentFrames() {
+    return contentFrames;
+  }
+
+  /** The peer has limited its header table, which the next block must confirm (RFC 7541, 4.2). */
+  void tableSizeChanged() {
+    owesTableSize = true;
+  }
+
+  void headers(int stream, HeaderBlock block, boolean isLast) {
+    int flags = Frames.END_HEADERS | (isLast ? Frames.END_STREAM : 0);
+    ByteBuf out =
+        frame(Frames.HEADERS, flags, stream, block.bytes.length + (owesTableSize ? 1 : 0));
+    if (owesTableSize) {
+      owesTableSize = false;
+      out.writeByte(EMPTY_TABLE);
+    }
+    out.writeBytes(block.bytes);
+    contentFrames++;
+  }
+
+  /** Begins a frame of data. The caller appends exactly {@code length} bytes to the result. */
+  ByteBuf data(int stream, int length) {
+    contentFrames++;
+    return frame(Frames.DATA, 0, stream, length);
+  }
+
+  /** An empty frame of data that ends a request. */
+  void end(int stream) {
+    var _ = frame(Frames.DATA, Frames.END_STREAM, stream, 0);
+  }
+
+  /** The first bytes of a connection. */
+  void preface(Http2Options options, boolean isClient) {
+    if (isClient) {
+      reserve(Frames.PREFACE.length()).writeBytes(Frames.PREFACE.getBytes(ISO_8859_1));
+    }
+    ByteBuf settings =
+        frame(Frames.SETTINGS, 0, 0, (isClient ? 4 : 3) * Frames.SETTING_BYTES)
+            .writeShort(Frames.MAX_CONCURRENT_STREAMS)
+            .writeInt(options.streamsMax())
+            .writeShort(Frames.INITIAL_WINDOW_SIZE)
+            .writeInt(options.streamWindowBytes())
+            .writeShort(Frames.MAX_HEADER_LIST_SIZE)
+            .writeInt(HpackDecoder.LIST_BYTES_MAX);
+    if (isClient) {
+      settings.writeShort(Frames.ENABLE_PUSH).writeInt(0);
+    }
+  }
+
+  void settingsAck() {
+    var _ = frame(Frames.SETTINGS, Frames.ACK, 0, 0);
+  }
+
+  void ping(long payload, boolean isAck) {
+    frame(Frames.PING, isAck ? Frames.ACK : 0, 0, Long.BYTES).writeLong(payload);
+  }
+
+  void windowUpdate(int stream, int increment) {
+    frame(Frames.WINDOW_UPDATE, 0, stream, Integer.BYTES).writeInt(increment);
+  }
+
+  void reset(int stream, ErrorCode code) {
+    frame(Frames.RST_STREAM, 0, stream, Integer.BYTES).writeInt(code.number);
+  }
+
+  void goAway(int lastStream, ErrorCode code, String text) {
+    frame(Frames.GOAWAY, 0, 0, 2 * Integer.BYTES + text.length())
+        .writeInt(lastStream)
+        .writeInt(code.number)
+        .writeBytes(text.getBytes(ISO_8859_1));
+  }
+
+  /** Calls {@code listener} when the frame that has just been written has left, or cannot. */
+  void whenSent(Http2Stream.WriteListener listener) {
+    Objects.requireNonNull(current).listeners.add(listener);
+  }
+
+  /** Passes all frames to the network. */
+  void flush() {
+    passOn();
+    context.flush();
+    if (unsentBytes > UNSENT_BYTES_MAX) {
+      pauseReading(true);
+    }
+  }
+
+  private ByteBuf frame(int type, int flags, int stream, int length) {
+    return reserve(Frames.HEADER_BYTES + length)
+        .writeInt(length << Byte.SIZE | type)
+        .writeByte(flags)
+        .writeInt(stream);
+  }
+
+  private ByteBuf reserve(int size) {
+    Chunk chunk = current;
+    if (chunk == null || chunk.buffer.writableBytes() < size) {
+      chunk = nextChunk(size);
+    }
+    unsentBytes += size;
+    chunk.bytes += size;
+    return chunk.buffer;
+  }
+
+  /** Buffers grow while one flush needs several. */
+  private Chunk nextChunk(int frameBytes) {
+    int before = current == null ? 0 : current.bytes;
+    int capacity = Math.clamp(2L * (before + frameBytes), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
+    passOn();
+    Chunk next = new Chunk(context.alloc().directBuffer(capacity));
+    current = next;
+    flushSoon.run();
+    return next;
+  }
+
+  private void passOn() {
+    Chunk filled = current;
+    if (filled != null) {
+      current = null;
+      ChannelFuture written = context.write(filled.buffer);
+      if (written.isDone()) {
+        // The connection has ended. Listeners must not run in the middle of another frame.
+        context.executor().execute(() -> filled.operationComplete(written));
+      } else {
+        var _ = written.addListener(filled);
+      }
+    }
+  }
+
+  private void pauseReading(boolean isPaused) {
+    if (isPaused != isReadingPaused) {
+      isReadingPaused = isPaused;
+      context.channel().config().setAutoRead(!isPaused);
+    }
+  }
+
+  /** A buffer of whole frames. */
+  private final class Chunk implements ChannelFutureListener {
+    private final ByteBuf buffer;
+    private final List<Http2Stream.WriteListener> listeners = new ArrayList<>();
+    private int bytes;
+
+    Chunk(ByteBuf buffer) {
+      this.buffer = buffer;
+    }
+
+    @Override
+    public void operationComplete(ChannelFuture written) {
+      boolean wasFull = !hasRoom();
+      unsentBytes -= bytes;
+      if (!written.isSuccess()) {
+        var _ = context.close(); // Frames are missing, so no later one may follow.
+      } else if (wasFull && hasRoom()) {
+        pauseReading(false);
+        flushSoon.run();
+      }
+      for (int i = 0; i < listeners.size(); i++) {
+        listeners.get(i).written(written.isSuccess());
+      }
+    }
+  }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+/** The numbers of the frame layer (RFC 9113, 4 and 6). */
+final class Frames {
+  /** What a client sends before its first frame (3.4). */
+  static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+
+  /** Length (3), type (1), flags (1), stream (4). */
+  static final int HEADER_BYTES = 9;
+
+  /** The payload that every endpoint accepts. This one neither accepts nor sends more. */
+  static final int PAYLOAD_BYTES_MAX = 16_384;
+
+  /** The window of a connection and of its streams, until a frame changes it. */
+  static final int DEFAULT_WINDOW_BYTES = 65_535;
+
+  // Types.
+  static final int DATA = 0;
+  static final int HEADERS = 1;
+  static final int PRIORITY = 2;
+  static final int RST_STREAM = 3;
+  static final int SETTINGS = 4;
+  static final int PUSH_PROMISE = 5;
+  static final int PING = 6;
+  static final int GOAWAY = 7;
+  static final int WINDOW_UPDATE = 8;
+  static final int CONTINUATION = 9;
+
+  // Flags.
+  static final int ACK = 0x1;
+  static final int END_STREAM = 0x1;
+  static final int END_HEADERS = 0x4;
+  static final int PADDED = 0x8;
+  static final int PRIORITIZED = 0x20;
+
+  // Settings: an identifier (2) and a value (4) each.
+  static final int SETTING_BYTES = 6;
+  static final int HEADER_TABLE_SIZE = 1;
+  static final int ENABLE_PUSH = 2;
+  static final int MAX_CONCURRENT_STREAMS = 3;
+  static final int INITIAL_WINDOW_SIZE = 4;
+  static final int MAX_FRAME_SIZE = 5;
+  static final int MAX_HEADER_LIST_SIZE = 6;
+
+  private Frames() {}
+}

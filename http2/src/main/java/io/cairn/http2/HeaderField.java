@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A header. Each character stands for one byte on the wire, so no byte is lost or changed. */
+public record HeaderField(String name, String value) {
+  /** The least {@link #size} (RFC 7541, 4.1). */
+  static final int OVERHEAD = 32;
+
+  /** The value of the first of {@code fields} with that name. */
+  public static @Nullable String find(List<HeaderField> fields, String name) {
+    for (HeaderField field : fields) {
+      if (field.name.equals(name)) {
+        return field.value;
+      }
+    }
+    return null;
+  }
+
+  /** What the field counts in a header table or a header list. */
+  int size() {
+    return name.length() + value.length() + OVERHEAD;
+  }
+}

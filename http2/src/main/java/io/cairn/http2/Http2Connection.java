@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import static io.cairn.http2.ProtocolViolation.require;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.concurrent.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection: opens its streams, routes frames to them, and ends them with itself.
+ *
+ * <table>
+ * <caption>States</caption>
+ * <tr><th>from</th><th>to</th><th>because</th></tr>
+ * <tr><td>new</td><td>open</td><td>the peer's preface and settings have arrived</td></tr>
+ * <tr><td>open</td><td>warned</td><td>a server {@link #drain drains}: a first GOAWAY tells the client to open no
+ * more streams; those on their way are served (RFC 9113, 6.8)</td></tr>
+ * <tr><td>warned</td><td>draining</td><td>the client has answered the ping behind it, or is late: a
+ * second GOAWAY names the last stream</td></tr>
+ * <tr><td>draining</td><td>closed</td><td>the last stream has ended</td></tr>
+ * <tr><td>any</td><td>closed</td><td>the peer has gone, or has violated the protocol</td></tr>
+ * </table>
+ *
+ * <p>The connection's receive window is refilled at once, so that a stream that waits holds up no
+ * other. The windows of the streams bound what is received and not processed.
+ */
+@OnLane("event loop of the connection")
+final class Http2Connection {
+  /** While a client leaves this much of its responses unread, its new streams are refused. */
+  static final int BACKLOG_BYTES_MAX = 64 << 20;
+
+  /** What one stream counts at most in the backlog. The server bounds larger responses. */
+  static final int BACKLOG_BYTES_PER_STREAM = 64 << 10;
+
+  private static final int RECEIVE_WINDOW_BYTES = 4 << 20;
+  private static final long WARNING_SECONDS = 5;
+  private static final long WARNING_PING = 1;
+  private static final int FRAME_SIZE_LIMIT = 1 << 24;
+
+  private enum State {
+    NEW,
+    OPEN,
+    WARNED,
+    DRAINING,
+    CLOSED
+  }
+
+  private final ChannelHandlerContext context;
+  private final Http2Options options;
+  private final Endpoint endpoint;
+  private final boolean isServer;
+  private final FrameReader reader;
+  private final FrameWriter writer;
+  private final SendScheduler scheduler;
+  private final KeepAlive keepAlive;
+  private final Runnable flush = this::flush;
+  private final Map<Integer, Http2Stream> streams = new HashMap<>();
+  private State state = State.NEW;
+
+  /** Limits the time in the states new and warned. */
+  private @Nullable Future<?> timer;
+
+  private int lastOpened;
+  private int lastServed;
+  private int receivedBytes;
+  private long backlogBytes;
+  private boolean isFlushDue;
+  private boolean haveWindowsChanged;
+
+  Http2Connection(ChannelHandlerContext context, Http2Options options, Endpoint endpoint) {
+    this.context = context;
+    this.options = options;
+    this.endpoint = endpoint;
+    this.isServer = endpoint instanceof Endpoint.Server;
+    this.reader = new FrameReader(new Incoming(), context.alloc(), isServer);
+    this.writer = new FrameWriter(context, this::flushSoon);
+    this.scheduler = new SendScheduler(writer, this::flushSoon);
+    this.keepAlive =
+        new KeepAlive(
+            options,
+            context.executor(),
+            writer,
+            isServer,
+            () -> abort(ErrorCode.NO_ERROR, "ping timeout"));
+  }
+
+  void start() {
+    writer.preface(options, !isServer);
+    writer.windowUpdate(0, RECEIVE_WINDOW_BYTES - Frames.DEFAULT_WINDOW_BYTES);
+    after(Http2Handler.PREFACE_SECONDS_MAX, () -> abort(ErrorCode.NO_ERROR, "preface timeout"));
+    if (endpoint instanceof Endpoint.Client client) {
+      lastOpened = 1;
+      client.connected(add(lastOpened));
+    }
+  }
+
+  /** Takes over bytes from the socket. {@link #flush} follows the last of a series of reads. */
+  void read(ByteBuf bytes) {
+    isFlushDue = true;
+    try {
+      keepAlive.heard();
+      reader.read(bytes);
+    } catch (ProtocolViolation e) {
+      abort(e.code, e.text);
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    } finally {
+      bytes.release();
+    }
+  }
+
+  /** Sends what can be sent. */
+  void flush() {
+    if (state == State.CLOSED) {
+      return;
+    }
+    try {
+      if (haveWindowsChanged) {
+        haveWindowsChanged = false;
+        streams.values().forEach(Http2Stream::schedule);
+      }
+      scheduler.run();
+      isFlushDue = false;
+      writer.flush();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+    if (state == State.DRAINING && streams.isEmpty()) {
+      closed("the server has stopped");
+      var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> closeChannel());
+    }
+  }
+
+  /** Closes the connection; that of a server once its streams have ended. */
+  void drain() {
+    if (state == State.NEW || !isServer) {
+      flush();
+      abort(ErrorCode.NO_ERROR, "");
+    } else if (state == State.OPEN) {
+      enter(State.WARNED);
+      writer.goAway(Integer.MAX_VALUE, ErrorCode.NO_ERROR, "");
+      writer.ping(WARNING_PING, false);
+      after(WARNING_SECONDS, this::stopAccepting);
+    }
+  }
+
+  /** The channel has closed, or is about to: ends all streams. */
+  void closed(String reason) {
+    if (state != State.CLOSED) {
+      enter(State.CLOSED);
+      keepAlive.stop();
+      reader.close();
+      endpoint.closed(reason);
+      List.copyOf(streams.values()).forEach(stream -> stream.close(false));
+      writer.flush(); // A closed channel frees the buffer.
+    }
+  }
+
+  ByteBufAllocator allocator() {
+    return context.alloc();
+  }
+
+  void remove(int stream) {
+    streams.remove(stream);
+  }
+
+  /** The queued bytes of a stream have changed. */
+  void queueChanged(long before, long after) {
+    backlogBytes +=
+        Math.min(after, BACKLOG_BYTES_PER_STREAM) - Math.min(before, BACKLOG_BYTES_PER_STREAM);
+  }
+
+  private void flushSoon() {
+    if (!isFlushDue && state != State.CLOSED) {
+      isFlushDue = true;
+      context.executor().execute(flush);
+    }
+  }
+
+  private void stopAccepting() {
+    enter(State.DRAINING);
+    writer.goAway(lastServed, ErrorCode.NO_ERROR, "");
+  }
+
+  void fail(Throwable failure) {
+    endpoint.failed(failure);
+    abort(ErrorCode.INTERNAL_ERROR, "an internal error");
+  }
+
+  /** Does not wait until the peer has read the reason: it may never read again. */
+  private void abort(ErrorCode code, String reason) {
+    try {
+      if (state != State.CLOSED) {
+        writer.goAway(lastServed, code, reason);
+        closed(reason);
+      }
+    } finally {
+      closeChannel();
+    }
+  }
+
+  private void closeChannel() {
+    var _ = context.close();
+  }
+
+  private void enter(State next) {
+    state = next;
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
+    }
+  }
+
+  private void after(long seconds, Runnable action) {
+    timer = context.executor().schedule(action, seconds, TimeUnit.SECONDS);
+  }
+
+  private Http2Stream add(int id) {
+    var stream = new Http2Stream(this, writer, scheduler, id, options.streamWindowBytes());
+    streams.put(id, stream);
+    return stream;
+  }
+
+  /** Null for a stream that has ended, whose frames may have been on their way (5.1). */
+  private @Nullable Http2Stream find(int id) throws ProtocolViolation {
+    require((id & 1) == 1 && id <= lastOpened, "a frame for a stream that was never opened");
+    return streams.get(id);
+  }
+
+  /** Applies the peer's frames. */
+  private final class Incoming implements FrameReader.Listener {
+    @Override
+    public void headers(int id, @Nullable List<HeaderField> fields, boolean isLast)
+        throws ProtocolViolation {
+      if (endpoint instanceof Endpoint.Server server) {
+        request(server, id, fields, isLast);
+      } else if (endpoint instanceof Endpoint.Client client && find(id) != null) {
+        if (fields == null) {
+          throw new ProtocolViolation(ErrorCode.PROTOCOL_ERROR, "the headers are too large");
+        }
+        client.responded(fields, isLast);
+      }
+    }
+
+    private void request(
+        Endpoint.Server server, int id, @Nullable List<HeaderField> fields, boolean isLast)
+        throws ProtocolViolation {
+      require((id & 1) == 1 && id > lastOpened, "HEADERS that open no new stream");
+      lastOpened = id;
+      if (state == State.DRAINING
+          || streams.size() >= options.streamsMax()
+          || backlogBytes >= BACKLOG_BYTES_MAX) {
+        writer.reset(id, ErrorCode.REFUSED_STREAM);
+        return;
+      }
+      lastServed = id;
+      add(id).open(isLast, fields, server);
+    }
+
+    @Override
+    public void data(int id, Bytes data, int frameBytes, boolean isLast) throws ProtocolViolation {
+      Http2Stream stream = find(id);
+      receivedBytes += frameBytes;
+      if (receivedBytes >= RECEIVE_WINDOW_BYTES / 4) {
+        writer.windowUpdate(0, receivedBytes);
+        receivedBytes = 0;
+      }
+      if (stream != null) {
+        stream.received(data, frameBytes, isLast);
+      }
+    }
+
+    @Override
+    public void reset(int id) throws ProtocolViolation {
+      Http2Stream stream = find(id);
+      if (stream != null) {
+        stream.close(false);
+      }
+    }
+
+    @Override
+    public void setting(int identifier, long value) throws ProtocolViolation {
+      switch (identifier) {
+        case Frames.HEADER_TABLE_SIZE -> writer.tableSizeChanged();
+        case Frames.ENABLE_PUSH -> require(value <= 1, "an invalid SETTINGS_ENABLE_PUSH");
+        case Frames.INITIAL_WINDOW_SIZE -> {
+          scheduler.initialStreamWindow(value);
+          haveWindowsChanged = true;
+        }
+        case Frames.MAX_FRAME_SIZE ->
+            require(
+                value >= Frames.PAYLOAD_BYTES_MAX && value < FRAME_SIZE_LIMIT,
+                "an invalid SETTINGS_MAX_FRAME_SIZE");
+        default -> {
+          // Unknown, advisory, or about further streams of this side.
+        }
+      }
+    }
+
+    @Override
+    public void settingsEnded() {
+      writer.settingsAck();
+      if (state == State.NEW) {
+        enter(State.OPEN);
+        keepAlive.start();
+      }
+    }
+
+    @Override
+    public void ping(long payload, boolean isAck) throws ProtocolViolation {
+      if (!isAck) {
+        keepAlive.answer(payload, !streams.isEmpty());
+      } else if (payload == WARNING_PING && state == State.WARNED) {
+        stopAccepting();
+      }
+    }
+
+    @Override
+    public void windowUpdate(int id, int increment) throws ProtocolViolation {
+      if (id == 0) {
+        scheduler.enlargeWindow(increment);
+        return;
+      }
+      Http2Stream stream = find(id);
+      if (stream != null) {
+        stream.enlargeWindow(increment);
+      }
+    }
+  }
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+/**
+ * The limits of a connection.
+ *
+ * @param streamsMax how many streams may be open at a time
+ * @param streamWindowBytes what the peer may send on a new stream; at least the protocol's default,
+ *     which the peer may use before it has read the settings
+ * @param clientPingMillisMin the shortest interval between pings of a client that gets no responses
+ * @param idleMillis the silence after which this side pings, 0 for never
+ * @param pingTimeoutMillis the further silence after which it closes the connection, 0 for never
+ */
+public record Http2Options(
+    int streamsMax,
+    int streamWindowBytes,
+    long clientPingMillisMin,
+    long idleMillis,
+    long pingTimeoutMillis) {
+  /** Checks the window. */
+  public Http2Options {
+    if (streamWindowBytes < Frames.DEFAULT_WINDOW_BYTES) {
+      throw new IllegalArgumentException(
+          "wanted a window of at least 65535 bytes, not '" + streamWindowBytes + "'");
+    }
+  }
+}

@@ -1,0 +1,317 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request and its response: headers, data as flow control permits, trailers.
+ *
+ * <p>The stream ends when a server has written its trailers, with a reset by either side, or with
+ * its connection. From then on it ignores what is written to it.
+ */
+@OnLane("event loop of the connection")
+public final class Http2Stream {
+  /** Receives the events of a stream. */
+  public interface Listener {
+    /**
+     * Data has arrived; its array is reused once this returns. The peer can send more only as far
+     * as {@link #permit} allows.
+     */
+    void received(Bytes data, boolean isLast);
+
+    /** The stream has become {@link #isWritable writable} again. */
+    void writable();
+
+    /** The stream has ended; the last call. {@code isComplete} if its trailers were written. */
+    void closed(boolean isComplete);
+  }
+
+  /** Learns what has become of written data. */
+  @FunctionalInterface
+  public interface WriteListener {
+    /** The operating system has taken all of it, or else the stream has ended before. */
+    void written(boolean isTaken);
+  }
+
+  private record Queued(ByteBuf data, @Nullable WriteListener listener) {}
+
+  private static final int WRITABLE_BYTES_MAX = 32 << 10;
+
+  private final Http2Connection connection;
+  private final FrameWriter writer;
+  private final SendScheduler scheduler;
+  private final int id;
+  private @Nullable Listener listener;
+  private int receiveWindow;
+  private boolean isInputEnded;
+  private boolean isOutputEnded;
+  private boolean isClosed;
+
+  /** The sum of the peer's window updates. */
+  private long grantedBytes;
+
+  private long sentBytes;
+  private long queuedBytes;
+
+  /** Data that waits for the scheduler; null if there is none, as for most streams. */
+  private @Nullable ArrayDeque<Queued> queue;
+
+  /** Trailers that wait behind the queue. */
+  private @Nullable HeaderBlock trailers;
+
+  Http2Stream(
+      Http2Connection connection,
+      FrameWriter writer,
+      SendScheduler scheduler,
+      int id,
+      int receiveWindow) {
+    this.connection = connection;
+    this.writer = writer;
+    this.scheduler = scheduler;
+    this.id = id;
+    this.receiveWindow = receiveWindow;
+  }
+
+  /** Sets the listener, before anything is written. */
+  public void listen(Listener events) {
+    listener = events;
+  }
+
+  /** Allocates buffers for {@link #write}. */
+  public ByteBufAllocator allocator() {
+    return connection.allocator();
+  }
+
+  /** The bytes that the peer may still send. */
+  public int receiveWindow() {
+    return receiveWindow;
+  }
+
+  /** Raises {@link #receiveWindow} to {@code bytes}, if it is lower. */
+  public void permit(int bytes) {
+    if (bytes > receiveWindow && !isInputEnded && !isClosed) {
+      writer.windowUpdate(id, bytes - receiveWindow);
+      receiveWindow = bytes;
+    }
+  }
+
+  /** The bytes that flow control allows to send; negative if the peer has shrunk its windows. */
+  public int sendWindow() {
+    return (int) Math.min(ownWindow(), scheduler.window());
+  }
+
+  /** The bytes of data that have passed flow control. */
+  public long sentBytes() {
+    return sentBytes;
+  }
+
+  /** Whether the stream has ended. */
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Whether little enough is queued to write more. */
+  public boolean isWritable() {
+    return !isEnding() && queuedBytes < WRITABLE_BYTES_MAX;
+  }
+
+  /** Writes the headers, before anything else. */
+  public void writeHeaders(HeaderBlock headers) {
+    if (!isEnding()) {
+      writer.headers(id, headers, false);
+    }
+  }
+
+  /**
+   * Begins data in the connection's own buffer, if it fits into one frame that need not wait.
+   *
+   * @return the buffer, to which the caller appends exactly {@code length} bytes at once; null if
+   *     the data has to go through {@link #write}
+   */
+  public @Nullable ByteBuf tryWrite(int length) {
+    boolean fits = length <= Frames.PAYLOAD_BYTES_MAX && length <= ownWindow();
+    return fits && queue == null && !isEnding() && scheduler.isFreeFor(length)
+        ? frame(length)
+        : null;
+  }
+
+  /** Takes over {@code data}, and sends it as the peer accepts it. */
+  public void write(ByteBuf data, @Nullable WriteListener whenWritten) {
+    Queued queued = new Queued(data, whenWritten);
+    if (isEnding()) {
+      drop(queued);
+      return;
+    }
+    if (queue == null) {
+      queue = new ArrayDeque<>(2);
+    }
+    queue.add(queued);
+    countQueued(data.readableBytes());
+    scheduler.add(this);
+  }
+
+  /** Ends the response with {@code last}, behind all data. */
+  public void writeTrailers(HeaderBlock last) {
+    if (isEnding()) {
+      return;
+    }
+    if (queue == null) {
+      finish(last);
+    } else {
+      isOutputEnded = true;
+      trailers = last;
+    }
+  }
+
+  /** Ends the request of a client, behind all data. The response may go on. */
+  public void writeEnd() {
+    if (!isEnding()) {
+      isOutputEnded = true;
+      if (queue == null) {
+        writer.end(id);
+      }
+    }
+  }
+
+  /** Ends the stream at once, and drops what is queued. */
+  public void reset(ErrorCode code) {
+    if (!isClosed) {
+      writer.reset(id, code);
+      close(false);
+    }
+  }
+
+  /** Begins the request; {@code headers} is null if they are too large. */
+  void open(boolean isLast, @Nullable List<HeaderField> headers, Endpoint.Server server) {
+    isInputEnded = isLast;
+    if (headers == null) {
+      finish(HeaderBlock.of(List.of(new HeaderField(":status", "431"))));
+      return;
+    }
+    server.open(this, headers);
+    if (isLast && !isClosed && listener != null) {
+      listener.received(Bytes.EMPTY, true);
+    }
+  }
+
+  void received(Bytes data, int frameBytes, boolean isLast) {
+    if (isInputEnded) {
+      reset(ErrorCode.STREAM_CLOSED);
+    } else if (frameBytes > receiveWindow) {
+      reset(ErrorCode.FLOW_CONTROL_ERROR);
+    } else {
+      receiveWindow -= frameBytes;
+      isInputEnded = isLast;
+      if (listener != null) {
+        listener.received(data, isLast);
+      }
+    }
+  }
+
+  void enlargeWindow(int increment) {
+    grantedBytes += increment;
+    if (increment == 0) {
+      reset(ErrorCode.PROTOCOL_ERROR);
+    } else if (ownWindow() > Integer.MAX_VALUE) {
+      reset(ErrorCode.FLOW_CONTROL_ERROR);
+    } else {
+      schedule();
+    }
+  }
+
+  /** Asks for a turn, if there is data to send. */
+  void schedule() {
+    if (queue != null) {
+      scheduler.add(this);
+    }
+  }
+
+  /** Uses this stream's turn. */
+  void writeQueuedFrame() {
+    ArrayDeque<Queued> waiting = queue;
+    int permitted = Math.min(sendWindow(), Frames.PAYLOAD_BYTES_MAX);
+    if (waiting == null || permitted <= 0) {
+      return;
+    }
+    boolean wasWritable = isWritable();
+    Queued first = waiting.element();
+    int length = Math.min(first.data.readableBytes(), permitted);
+    frame(length).writeBytes(first.data, length);
+    countQueued(-length);
+    if (!first.data.isReadable()) {
+      waiting.remove().data.release();
+      if (first.listener != null) {
+        writer.whenSent(first.listener);
+      }
+      if (waiting.isEmpty()) {
+        queue = null;
+      }
+    }
+    schedule();
+    if (queue == null && trailers != null) {
+      finish(trailers);
+    } else if (queue == null && isOutputEnded) {
+      writer.end(id);
+    } else if (!wasWritable && isWritable() && listener != null) {
+      listener.writable();
+    }
+  }
+
+  void close(boolean isComplete) {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    connection.remove(id);
+    ArrayDeque<Queued> unsent = queue;
+    if (unsent != null) {
+      queue = null;
+      scheduler.remove(this);
+      countQueued(-queuedBytes);
+      unsent.forEach(Http2Stream::drop);
+    }
+    if (listener != null) {
+      listener.closed(isComplete);
+    }
+  }
+
+  private void finish(HeaderBlock last) {
+    writer.headers(id, last, true);
+    if (!isInputEnded) {
+      writer.reset(id, ErrorCode.NO_ERROR); // The rest of the request is not needed (8.1).
+    }
+    close(true);
+  }
+
+  private ByteBuf frame(int length) {
+    ByteBuf out = scheduler.data(id, length);
+    sentBytes += length;
+    return out;
+  }
+
+  private void countQueued(long change) {
+    connection.queueChanged(queuedBytes, queuedBytes + change);
+    queuedBytes += change;
+  }
+
+  private long ownWindow() {
+    return scheduler.initialStreamWindow() + grantedBytes - sentBytes;
+  }
+
+  private boolean isEnding() {
+    return isClosed || isOutputEnded;
+  }
+
+  private static void drop(Queued queued) {
+    queued.data.release();
+    if (queued.listener != null) {
+      queued.listener.written(false);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import io.cairn.spi.environment.OnLane;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pings of a connection, by the rules of gRPC: finds peers that have vanished, and as a server
+ * refuses clients that ping too often.
+ */
+@OnLane("event loop of the connection")
+final class KeepAlive {
+  private static final int STRIKES_MAX = 2;
+  private static final long WITHOUT_STREAMS_NANOS_MIN = TimeUnit.HOURS.toNanos(2);
+
+  private final Http2Options options;
+  private final EventExecutor loop;
+  private final FrameWriter writer;
+  private final boolean isServer;
+  private final Runnable whenVanished;
+  private @Nullable Future<?> timer;
+  private long heardNanos;
+  private boolean awaitsPeer;
+  private long pingedNanos;
+  private long contentFramesSeen = -1;
+  private int strikes;
+
+  KeepAlive(
+      Http2Options options,
+      EventExecutor loop,
+      FrameWriter writer,
+      boolean isServer,
+      Runnable whenVanished) {
+    this.isServer = isServer;
+    this.options = options;
+    this.loop = loop;
+    this.writer = writer;
+    this.whenVanished = whenVanished;
+  }
+
+  void start() {
+    heard();
+    if (options.idleMillis() > 0 && options.pingTimeoutMillis() > 0) {
+      check();
+    }
+  }
+
+  void stop() {
+    if (timer != null) {
+      timer.cancel(false);
+    }
+  }
+
+  /** Bytes of the peer have arrived. */
+  void heard() {
+    heardNanos = loop.ticker().nanoTime();
+    awaitsPeer = false;
+  }
+
+  /** Answers a ping. One that follows a response is free: clients measure bandwidth with those. */
+  void answer(long payload, boolean hasStreams) throws ProtocolViolation {
+    long nanosMin =
+        hasStreams
+            ? TimeUnit.MILLISECONDS.toNanos(options.clientPingMillisMin())
+            : WITHOUT_STREAMS_NANOS_MIN;
+    if (!isServer || contentFramesSeen != writer.contentFrames()) {
+      contentFramesSeen = writer.contentFrames();
+      strikes = 0;
+      pingedNanos = heardNanos;
+    } else if (heardNanos - pingedNanos >= nanosMin) {
+      pingedNanos = heardNanos;
+    } else if (++strikes > STRIKES_MAX) {
+      // Clients look for this text, and double their interval.
+      throw new ProtocolViolation(ErrorCode.ENHANCE_YOUR_CALM, "too_many_pings");
+    }
+    writer.ping(payload, true);
+  }
+
+  private void check() {
+    if (awaitsPeer) {
+      whenVanished.run();
+      return;
+    }
+    long silentMillis = TimeUnit.NANOSECONDS.toMillis(loop.ticker().nanoTime() - heardNanos);
+    long waitMillis = options.idleMillis() - silentMillis;
+    if (waitMillis <= 0) {
+      awaitsPeer = true;
+      writer.ping(0, false);
+      waitMillis = options.pingTimeoutMillis();
+    }
+    timer = loop.schedule(this::check, waitMillis, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+/** A mistake of the peer that ends its connection. The peer gets the code and the text. */
+final class ProtocolViolation extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  final ErrorCode code;
+  final String text;
+
+  ProtocolViolation(ErrorCode code, String text) {
+    super(text, null, false, false);
+    this.code = code;
+    this.text = text;
+  }
+
+  /** Throws a {@code PROTOCOL_ERROR} with {@code text} unless the peer has kept a rule. */
+  static void require(boolean isKept, String text) throws ProtocolViolation {
+    if (!isKept) {
+      throw new ProtocolViolation(ErrorCode.PROTOCOL_ERROR, text);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import io.cairn.spi.environment.OnLane;
+import io.netty.buffer.ByteBuf;
+import java.util.LinkedHashSet;
+
+/**
+ * Shares a connection among the streams that have data to send: one frame each in turn, so that a
+ * long response does not delay the others, while the connection's window and socket have room.
+ */
+@OnLane("event loop of the connection")
+final class SendScheduler {
+  private final FrameWriter writer;
+  private final Runnable flushSoon;
+
+  /** Streams with queued data. One whose own window is empty leaves at its turn. */
+  private final LinkedHashSet<Http2Stream> waiting = new LinkedHashSet<>();
+
+  private int window = Frames.DEFAULT_WINDOW_BYTES;
+  private int initialStreamWindow = Frames.DEFAULT_WINDOW_BYTES;
+
+  SendScheduler(FrameWriter writer, Runnable flushSoon) {
+    this.writer = writer;
+    this.flushSoon = flushSoon;
+  }
+
+  /** What the peer permits to send on all streams together. */
+  int window() {
+    return window;
+  }
+
+  /** What it permits on each stream beside its window updates. */
+  int initialStreamWindow() {
+    return initialStreamWindow;
+  }
+
+  void initialStreamWindow(long bytes) throws ProtocolViolation {
+    initialStreamWindow = checked(bytes);
+  }
+
+  void enlargeWindow(int increment) throws ProtocolViolation {
+    ProtocolViolation.require(increment != 0, "WINDOW_UPDATE without an increment");
+    window = checked((long) window + increment);
+    flushSoon.run();
+  }
+
+  /** Whether a frame of {@code length} can be written at once, and overtakes no other stream. */
+  boolean isFreeFor(int length) {
+    return length <= window && waiting.isEmpty() && writer.hasRoom();
+  }
+
+  /** Begins a frame of data, as {@link FrameWriter#data} does, and counts it. */
+  ByteBuf data(int stream, int length) {
+    ByteBuf out = writer.data(stream, length);
+    window -= length;
+    return out;
+  }
+
+  void add(Http2Stream stream) {
+    waiting.add(stream);
+    flushSoon.run();
+  }
+
+  void remove(Http2Stream stream) {
+    waiting.remove(stream);
+  }
+
+  /** Writes queued data as far as there is room. */
+  void run() {
+    while (!waiting.isEmpty() && window > 0 && writer.hasRoom()) {
+      waiting.removeFirst().writeQueuedFrame();
+    }
+  }
+
+  private static int checked(long window) throws ProtocolViolation {
+    if (window > Integer.MAX_VALUE) {
+      throw new ProtocolViolation(ErrorCode.FLOW_CONTROL_ERROR, "a window exceeds 2^31-1 bytes");
+    }
+    return (int) window;
+  }
+}

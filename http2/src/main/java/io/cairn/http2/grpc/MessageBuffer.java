@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2.grpc;
+
+import io.cairn.http2.Http2Stream;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The received data of a stream, from the prefix of a message on. It stays outside the heap until a
+ * message is taken. The owner bounds it by the window that it grants.
+ */
+@OnLane("event loop of the connection")
+public final class MessageBuffer {
+  /** What precedes a message: whether it is compressed, and its length in four bytes. */
+  public static final int PREFIX_BYTES = 5;
+
+  private final ByteBufAllocator allocator;
+
+  /** Null instead of empty. */
+  private @Nullable ByteBuf held;
+
+  /** An empty buffer, which holds no memory. */
+  public MessageBuffer(ByteBufAllocator allocator) {
+    this.allocator = allocator;
+  }
+
+  /** Writes a message of {@code length} bytes, which {@code content} appends to its argument. */
+  public static void send(Http2Stream stream, int length, Consumer<ByteBuf> content) {
+    int bytes = Math.addExact(PREFIX_BYTES, length);
+    ByteBuf shared = stream.tryWrite(bytes);
+    ByteBuf target = shared != null ? shared : stream.allocator().directBuffer(bytes);
+    content.accept(target.writeByte(0).writeInt(length));
+    if (shared == null) {
+      stream.write(target, null);
+    }
+  }
+
+  /**
+   * The message in {@code data}, if that is exactly one, not compressed, and nothing precedes it.
+   * Most frames are like that, and need not be added.
+   */
+  public @Nullable Bytes bypass(Bytes data) {
+    byte[] bytes = data.array();
+    int from = data.offset() + PREFIX_BYTES;
+    int length = data.length() - PREFIX_BYTES;
+    if (held != null || length < 0) {
+      return null;
+    }
+    long prefix = 0;
+    for (int at = data.offset(); at < from; at++) {
+      prefix = prefix << Byte.SIZE | (bytes[at] & 0xff);
+    }
+    return prefix == length ? Bytes.of(Arrays.copyOfRange(bytes, from, from + length)) : null;
+  }
+
+  /** Appends a copy of {@code data}. */
+  public void add(Bytes data) {
+    if (!data.isEmpty()) {
+      held = held == null ? allocator.directBuffer(data.length()) : held.discardSomeReadBytes();
+      held.writeBytes(data.array(), data.offset(), data.length());
+    }
+  }
+
+  /** Whether no message has begun. The methods about the first message need one. */
+  public boolean isEmpty() {
+    return held == null;
+  }
+
+  /** The bytes held. */
+  public int size() {
+    return held == null ? 0 : held.readableBytes();
+  }
+
+  /** Of the first message: 0 if it is plain, 1 if it is compressed. */
+  public int format() {
+    return held().getUnsignedByte(held().readerIndex());
+  }
+
+  /** The length of the first message; 0 while its prefix is incomplete. */
+  public long length() {
+    return size() < PREFIX_BYTES ? 0 : held().getUnsignedInt(held().readerIndex() + 1);
+  }
+
+  /** The bytes of the first message that are known to be missing. */
+  public long missing() {
+    return Math.max(0, PREFIX_BYTES + length() - size());
+  }
+
+  /** Makes room for the rest of the first message at once, instead of step by step. */
+  public void reserve() {
+    held().ensureWritable(Math.toIntExact(missing()));
+  }
+
+  /** The first message, which is complete; valid until this buffer changes. */
+  public ByteBuf content() {
+    return held().slice(held().readerIndex() + PREFIX_BYTES, (int) length());
+  }
+
+  /** The first message, which is complete, on the heap. */
+  public Bytes copy() {
+    return Bytes.of(ByteBufUtil.getBytes(content()));
+  }
+
+  /** Removes the first message, which is complete. */
+  public void remove() {
+    ByteBuf rest = held().skipBytes(PREFIX_BYTES + (int) length());
+    // A few bytes must not keep the memory of a large message.
+    if (rest.readableBytes() <= rest.capacity() / 8) {
+      held = rest.isReadable() ? rest.copy() : null;
+      rest.release();
+    }
+  }
+
+  /** Frees everything. */
+  public void clear() {
+    if (held != null) {
+      held.release();
+      held = null;
+    }
+  }
+
+  private ByteBuf held() {
+    return Objects.requireNonNull(held);
+  }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.networkgrpc;
+
+import io.cairn.http2.ErrorCode;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.MessageBuffer;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import java.util.List;
+
+/** Sends and receives batches of frames on a stream of HTTP/2, on either of its sides. */
+@OnLane("peer-network")
+final class BatchStream implements Http2Stream.Listener {
+  /** What may be on its way or unprocessed, beside a batch that is being received. */
+  static final int WINDOW_BYTES = 4 << 20;
+
+  /** Gets the events of a stream. */
+  interface Receiver {
+    /** Whether the next batch is wanted. After a no, {@link #deliver} asks again. */
+    boolean isReading();
+
+    void received(Bytes batch);
+
+    /** The other side has sent its last batch. */
+    void finished();
+
+    /** More can be sent. */
+    void writable();
+
+    /** The stream has ended; the last call. */
+    void closed(String reason);
+  }
+
+  private final Http2Stream stream;
+  private final Receiver receiver;
+  private final MessageBuffer incoming;
+  private final long batchBytesMax;
+  private String endReason = "the stream was reset";
+  private boolean isFinishing;
+  private boolean isClosed;
+  private boolean isDelivering;
+
+  BatchStream(Http2Stream stream, PeerNetworkOptions options, Receiver receiver) {
+    this.stream = stream;
+    this.receiver = receiver;
+    this.incoming = new MessageBuffer(stream.allocator());
+    this.batchBytesMax = (long) options.messageBytesMax() + FrameBatch.BYTES_MAX;
+    stream.listen(this);
+  }
+
+  /** Sends {@code frames} as one batch. */
+  static void send(Http2Stream stream, List<Frame> frames) {
+    MessageBuffer.send(stream, FrameBatch.sizeOf(frames), out -> FrameBatch.write(frames, out));
+  }
+
+  @Override
+  public void received(Bytes data, boolean isLast) {
+    Bytes batch = receiver.isReading() ? incoming.bypass(data) : null;
+    if (batch == null) {
+      incoming.add(data);
+    } else {
+      receiver.received(batch);
+    }
+    isFinishing = isLast;
+    deliver();
+  }
+
+  /** Passes on the batches that are complete and wanted. */
+  void deliver() {
+    if (isDelivering) {
+      return;
+    }
+    isDelivering = true;
+    while (!incoming.isEmpty() && receiver.isReading() && isFirstComplete()) {
+      Bytes batch = incoming.copy();
+      incoming.remove();
+      receiver.received(batch);
+    }
+    isDelivering = false;
+    if (isClosed || !receiver.isReading()) {
+      return;
+    }
+    if (isFinishing) {
+      isFinishing = false;
+      receiver.finished();
+    } else if (stream.receiveWindow() < WINDOW_BYTES / 2) {
+      stream.permit(WINDOW_BYTES);
+    }
+  }
+
+  @Override
+  public void writable() {
+    receiver.writable();
+  }
+
+  @Override
+  public void closed(boolean isComplete) {
+    isClosed = true;
+    incoming.clear();
+    receiver.closed(endReason);
+  }
+
+  /** Ends the stream if the first batch cannot be accepted. */
+  private boolean isFirstComplete() {
+    if (incoming.format() == 0 && incoming.length() <= batchBytesMax) {
+      return incoming.missing() == 0;
+    }
+    endReason =
+        incoming.format() != 0
+            ? "a compressed message"
+            : "a message of %d bytes exceeds the limit of %d; give all members the same --max-request-bytes"
+                .formatted(incoming.length(), batchBytesMax);
+    stream.reset(ErrorCode.CANCEL);
+    return false;
+  }
+}

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.networkgrpc;
+
+import io.cairn.http2.Endpoint;
+import io.cairn.http2.HeaderBlock;
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Handler;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.GrpcHeaders;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A call of another member, on a connection of its own that ends with it. */
+@OnLane("peer-network")
+final class OutgoingCall {
+  /** Gets the events of a call, never before {@link Dialer#call} has returned. */
+  interface Listener {
+    /** The headers of the response have arrived. */
+    void greeted(List<HeaderField> headers);
+
+    void received(Bytes batch);
+
+    /** More can be sent; for the first time when the connection has been made. */
+    void writable();
+
+    /** The call has ended, and not by {@link #close}. */
+    void ended(String reason, @Nullable Rejection rejection);
+  }
+
+  private final NetworkLoop loop;
+  private final PeerNetworkOptions options;
+  private final HeaderBlock request;
+  private final Listener listener;
+  private @Nullable Channel connection;
+  private @Nullable Http2Stream stream;
+  private boolean isGreeted;
+  private boolean isClosed;
+
+  OutgoingCall(
+      NetworkLoop loop, PeerNetworkOptions options, HeaderBlock request, Listener listener) {
+    this.loop = loop;
+    this.options = options;
+    this.request = request;
+    this.listener = listener;
+  }
+
+  /** The handler that makes the call on a connected channel. */
+  ChannelHandler handler() {
+    return new Http2Handler(PeerMethods.HTTP2, new Events());
+  }
+
+  /** Takes over the channel. Netty connects it in a later task of the loop. */
+  void begin(ChannelFuture connecting) {
+    // Without file descriptors there is no channel, and so no event loop for a listener.
+    if (connecting.cause() != null) {
+      failToConnect(connecting.cause());
+      return;
+    }
+    connection = connecting.channel();
+    var _ =
+        connecting.addListener(done -> {
+          if (!done.isSuccess()) {
+            failToConnect(done.cause());
+          }
+        });
+  }
+
+  /** Whether more can be sent without queuing. */
+  boolean isWritable() {
+    return stream != null && stream.isWritable();
+  }
+
+  /** Sends a batch, once the call has been writable. */
+  void send(List<Frame> frames) {
+    BatchStream.send(Objects.requireNonNull(stream), frames);
+  }
+
+  /** Says that no batch follows. */
+  void finish() {
+    if (stream != null) {
+      stream.writeEnd();
+    }
+  }
+
+  /** Ends the call behind what can be sent at once. */
+  void close() {
+    Channel open = connection;
+    connection = null;
+    isClosed = true;
+    if (open != null) {
+      // Not within one of the connection's own callbacks.
+      loop.execute(() -> {
+        var _ = open.close();
+      });
+    }
+  }
+
+  /** Ends the call and tells the listener why, unless it has ended. */
+  void end(String reason, @Nullable Rejection rejection) {
+    if (!isClosed) {
+      close();
+      loop.execute(() -> listener.ended(reason, rejection));
+    }
+  }
+
+  private void failToConnect(Throwable cause) {
+    end(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), null);
+  }
+
+  private final class Events implements Endpoint.Client, BatchStream.Receiver {
+    @Override
+    public void connected(Http2Stream opened) {
+      stream = opened;
+      var _ = new BatchStream(opened, options, this);
+      opened.writeHeaders(request);
+      writable();
+    }
+
+    @Override
+    public void responded(List<HeaderField> fields, boolean isLast) {
+      if (isLast || isGreeted || !"200".equals(HeaderField.find(fields, ":status"))) {
+        Rejection rejection = Rejection.of(fields);
+        end(rejection == null ? GrpcHeaders.describe(fields) : rejection.text(), rejection);
+      } else if (!isClosed) {
+        isGreeted = true;
+        listener.greeted(fields);
+      }
+    }
+
+    @Override
+    public boolean isReading() {
+      return !isClosed;
+    }
+
+    @Override
+    public void received(Bytes batch) {
+      if (isGreeted) {
+        listener.received(batch);
+      } else {
+        end("a response without headers", null);
+      }
+    }
+
+    @Override
+    public void finished() {
+      end("a response without trailers", null);
+    }
+
+    @Override
+    public void writable() {
+      if (!isClosed) {
+        listener.writable();
+      }
+    }
+
+    @Override
+    public void closed(String reason) {
+      end(reason, null);
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+      if (failure instanceof Error error) {
+        throw loop.fail(error);
+      }
+      end(failure.toString(), null);
+    }
+  }
+}
