@@ -21,7 +21,9 @@ import java.util.zip.CRC32C;
  */
 public final class RecordFormat {
 
-  private static final int CHECKSUM = 4;
+  /** The bytes that sealing adds. */
+  public static final int CHECKSUM = 4;
+
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 

@@ -28,6 +28,11 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+  /** The length of a key. */
+  public static int length(boolean tombstone) {
+    return tombstone ? TOMBSTONE_LENGTH : LENGTH;
+  }
+
   /** The key's bytes. */
   public Bytes encode() {
     return encode(main, sub, tombstone);
@@ -35,7 +40,7 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
 
   /** The bytes of the key with these parts. */
   public static Bytes encode(long main, int sub, boolean tombstone) {
-    byte[] key = new byte[tombstone ? TOMBSTONE_LENGTH : LENGTH];
+    byte[] key = new byte[length(tombstone)];
     LONG.set(key, 0, main);
     key[8] = SEPARATOR;
     LONG.set(key, 9, (long) sub);

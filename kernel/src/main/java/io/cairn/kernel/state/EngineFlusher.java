@@ -5,8 +5,6 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.RecentView;
-import io.cairn.kernel.records.RecordFormat;
-import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.records.ValueCache;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
@@ -43,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class EngineFlusher implements FlushedEngine {
-  private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
-
   /** The size of an entry in the log beside its command. */
   private static final long ENTRY_BYTES = 64;
 
@@ -375,7 +371,7 @@ public final class EngineFlusher implements FlushedEngine {
         position = cursor.end();
         batch.add(cursor);
       }
-      batch.mutations.addAll(unit.mutations());
+      unit.mutations().forEach(batch.mutations::add);
       logBytesSinceBarrier += unit.commandBytes();
       whole = unit.state();
       if (batch.isFull()) {
@@ -405,28 +401,24 @@ public final class EngineFlusher implements FlushedEngine {
 
   /** The content of one commit. */
   private final class EngineBatch {
-    private final List<Mutation> mutations = new ArrayList<>();
-    private long bytes;
+    private final CommitBatch mutations = new CommitBatch();
 
     void add(RecentCursor cursor) {
       boolean tombstone = cursor.isTombstone();
-      Bytes key = RevisionKey.encode(cursor.main(), cursor.sub(), tombstone);
       Bytes record = cursor.stored();
-      Bytes sealed = FORMAT.seal(key, record);
-      mutations.add(new Mutation.Put(Tables.REVISIONS, key, sealed));
-      bytes += key.length() + sealed.length();
+      mutations.addRecord(cursor.main(), cursor.sub(), tombstone, record);
       if (!tombstone) {
         cache.insert(cursor.main(), cursor.sub(), record);
       }
     }
 
     boolean isFull() {
-      return mutations.size() >= options.operations() || bytes >= options.bytes();
+      return mutations.size() >= options.operations() || mutations.recordBytes() >= options.bytes();
     }
 
     /** Commits up to {@code position}; {@code state} is null within a unit that is split. */
     void commit(@Nullable State state, long position) {
-      bytesSinceBarrier += bytes + ENTRY_BYTES;
+      bytesSinceBarrier += mutations.recordBytes() + ENTRY_BYTES;
       if (state != null) {
         addMeta(mutations, state);
         long entryBytes = ENTRY_BYTES * (state.appliedIndex() - committed.appliedIndex());
@@ -439,7 +431,6 @@ public final class EngineFlusher implements FlushedEngine {
         committed = state;
       }
       mutations.clear();
-      bytes = 0;
       if (state != null
           && Math.max(bytesSinceBarrier, logBytesSinceBarrier) >= options.barrierBytes()) {
         barrier();
