@@ -24,7 +24,7 @@ import org.rocksdb.RocksIterator;
  */
 final class RocksDbLookup {
   /** For fewer keys an iterator does not pay. */
-  private static final int KEYS_TO_WALK_MIN = 8;
+  private static final int KEYS_TO_WALK_MIN = 4;
 
   /** A step costs a tenth of jumping to a key. */
   private static final int STEPS_MAX = 8;

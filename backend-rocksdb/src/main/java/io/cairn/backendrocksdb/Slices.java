@@ -39,7 +39,7 @@ final class Slices {
 
   /** Starts a new chunk; the current one stays alive as long as slices of it are in use. */
   private void nextChunk(int lengthNeeded) {
-    int length = Math.min(CHUNK_BYTES_MAX, chunk.length * 4);
+    int length = Math.min(CHUNK_BYTES_MAX, chunk.length * 2);
     chunk = new byte[Math.max(length, lengthNeeded)];
     used = 0;
   }

@@ -96,6 +96,9 @@ final class Tree {
       if (!Page.isInner(s, b)) {
         int found = PageKeys.find(slab, s, b, key.array(), key.offset(), key.length());
         int end = found >= 0 ? found : -found - 1;
+        if (Page.alive(s, b) == Page.count(s, b)) {
+          return rank + end;
+        }
         for (int i = 0; i < end; i++) {
           rank += Page.version(s, b, Page.row(s, b, i)) == 0 ? 0 : 1;
         }

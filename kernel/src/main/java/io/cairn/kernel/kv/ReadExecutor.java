@@ -35,15 +35,6 @@ final class ReadExecutor {
   /** The largest answer of a read on the caller's thread, unless it is a single record. */
   private static final int SHORT_BYTES = 64 << 10;
 
-  /** About as many bytes of records are fetched at a time before memory is reserved for them. */
-  private static final long AT_ONCE_BYTES = 1 << 20;
-
-  /**
-   * The most records that are fetched at a time, because very large records may follow many small
-   * ones.
-   */
-  private static final int RECORDS_MAX = 32;
-
   /** The memory of a record beside its bytes. */
   static final int RECORD_BYTES = 32;
 
@@ -265,9 +256,7 @@ final class ReadExecutor {
     private final boolean counted;
     private long gathered;
     private long taken;
-    // The size of records is known only after they are in memory. So the first fetch is small, and
-    // the following ones grow while the records turn out to be small.
-    private int recordsAtOnce = 8;
+    private final FetchSize size = new FetchSize();
 
     /**
      * Records for a read of {@code caller}.
@@ -297,36 +286,45 @@ final class ReadExecutor {
 
     @Override
     public boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-      for (int from = 0; from < count; ) {
-        int to = Math.min(count, from + recordsAtOnce);
-        long bytes = fetch(mains, subs, from, to, into);
-        if (bytes < AT_ONCE_BYTES) {
-          recordsAtOnce = Math.min(RECORDS_MAX, recordsAtOnce * 2);
-        } else {
-          recordsAtOnce = Math.max(1, recordsAtOnce / 2);
-        }
-        from = to;
-      }
-      return true;
+      return fetchSome(Long.MAX_VALUE, mains, subs, count, into) == count;
     }
 
-    /** Fetches some of the records; returns their bytes, for which memory has been reserved. */
-    private long fetch(long[] mains, int[] subs, int from, int to, @Nullable Bytes[] into) {
-      goOn();
-      int count = to - from;
-      @Nullable Bytes[] found = new Bytes[count];
-      ReadExecutor.this.records.read(
-          Arrays.copyOfRange(mains, from, to), Arrays.copyOfRange(subs, from, to), count, found);
-      long bytes = (long) count * RECORD_BYTES;
-      for (int i = 0; i < count; i++) {
-        Bytes record = found[i];
+    @Override
+    public int fetchSome(
+        long bytesMin, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+      int from = 0;
+      long missing = bytesMin;
+      while (from < count && missing > 0) {
+        goOn();
+        int some = Math.min(count - from, size.next(missing));
+        @Nullable Bytes[] found = new Bytes[some];
+        if (ReadExecutor.this.records.readWithin(
+            FetchSize.bytesMax(some),
+            Arrays.copyOfRange(mains, from, from + some),
+            Arrays.copyOfRange(subs, from, from + some),
+            some,
+            found)) {
+          long bytes = bytesOf(found);
+          take(bytes + (long) some * RECORD_BYTES);
+          size.fetched(some, bytes);
+          System.arraycopy(found, 0, into, from, some);
+          from += some;
+          missing -= bytes;
+        } else {
+          size.exceeded(some);
+        }
+      }
+      return from;
+    }
+
+    private long bytesOf(@Nullable Bytes[] found) {
+      long bytes = 0;
+      for (Bytes record : found) {
         if (record == null) {
           throw new StoreException(new Reason.Compacted(statePublisher.state().compactRevision()));
         }
         bytes += record.length();
-        into[from + i] = record;
       }
-      take(bytes);
       return bytes;
     }
 

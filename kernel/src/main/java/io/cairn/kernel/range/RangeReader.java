@@ -36,11 +36,6 @@ public final class RangeReader {
   /** Records fetched at a time; between two chunks a source may stop the read. */
   static final int CHUNK = 512;
 
-  /** The size of the largest and of the first chunk when the bytes are to be bounded. */
-  private static final int SOME = 32;
-
-  private static final int SOME_FIRST = 8;
-
   /** The bytes that a read may collect before it reports them. */
   private static final int UNREPORTED_BYTES_MAX = 64 << 10;
 
@@ -131,18 +126,12 @@ public final class RangeReader {
    * @return null if {@code source} gave up
    */
   public @Nullable List<Bytes> readSome(RecordSource source, long bytesMin) {
-    Collector out = new Collector(source, (int) Math.min(limit, SOME));
+    Collector out = new Collector(source, (int) Math.min(limit, CHUNK));
     IndexCursor cursor = index.scan(range, revision);
-    // The size of records is known only after they are in memory: the first chunk is small, the
-    // next ones as large as probably needed.
-    out.chunk = SOME_FIRST;
+    out.bytesMin = bytesMin;
     while (out.size < limit && out.bytes < bytesMin && cursor.next()) {
       if (!out.add(cursor)) {
         return null;
-      }
-      if (out.pending == 0 && out.bytes > 0) {
-        long wanted = (bytesMin - out.bytes) * out.size / out.bytes;
-        out.chunk = Math.clamp(wanted, 1, SOME);
       }
     }
     return out.flush() ? out.kvs : null;
@@ -316,8 +305,8 @@ public final class RangeReader {
     private final int[] subs;
     private final @Nullable Bytes[] records;
 
-    /** How many records are fetched at a time. */
-    private int chunk;
+    /** The bytes behind which pending records may be left out. */
+    private long bytesMin = Long.MAX_VALUE;
 
     private int pending;
     private long size;
@@ -325,7 +314,7 @@ public final class RangeReader {
 
     Collector(RecordSource source, int expected) {
       this.source = source;
-      this.chunk = fromIndex ? 0 : Math.max(1, Math.min(CHUNK, expected));
+      int chunk = fromIndex ? 0 : Math.max(1, Math.min(CHUNK, expected));
       this.kvs = new ArrayList<>(expected);
       this.mains = new long[chunk];
       this.subs = new int[chunk];
@@ -360,7 +349,7 @@ public final class RangeReader {
       subs[pending] = sub;
       pending++;
       size++;
-      return pending < Math.min(chunk, mains.length) || flush();
+      return pending < mains.length || flush();
     }
 
     /** Fetches what is pending; false if the source gave up. */
@@ -368,10 +357,11 @@ public final class RangeReader {
       if (pending == 0) {
         return true;
       }
-      if (!source.fetch(mains, subs, pending, records)) {
+      int fetched = source.fetchSome(bytesMin - bytes, mains, subs, pending, records);
+      if (fetched == 0) {
         return false;
       }
-      for (int i = 0; i < pending; i++) {
+      for (int i = 0; i < fetched; i++) {
         Bytes record = records[i];
         if (record == null) {
           return false;

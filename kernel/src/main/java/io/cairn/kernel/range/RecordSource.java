@@ -16,6 +16,16 @@ public interface RecordSource {
   boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 
   /**
+   * As {@link #fetch}, but may stop once the records have {@code bytesMin} bytes.
+   *
+   * @return how many of the first records were found; 0 instead of false
+   */
+  default int fetchSome(
+      long bytesMin, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    return fetch(mains, subs, count, into) ? count : 0;
+  }
+
+  /**
    * Called now and then with the additional memory that the read takes beside records: keys and
    * rows.
    *

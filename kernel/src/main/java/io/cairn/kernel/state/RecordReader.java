@@ -25,5 +25,14 @@ public interface RecordReader {
    * @throws io.cairn.spi.storage.StorageException.Damaged if a record is damaged, or missing though
    *     no compaction can have removed it
    */
-  void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
+  default void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    var _ = readWithin(Long.MAX_VALUE, mains, subs, count, into);
+  }
+
+  /**
+   * As {@link #read}, but keeps at most {@code bytesMax} of what it fetches from the engine.
+   *
+   * @return false if the records have more, and {@code into} is incomplete
+   */
+  boolean readWithin(long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 }

@@ -10,7 +10,6 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,43 +62,48 @@ public final class StoredRecords implements RecordReader {
   }
 
   @Override
-  public void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-    int[] missing = new int[count];
-    int misses = 0;
+  public boolean readWithin(
+      long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    List<Miss> misses = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       into[i] = tryRead(mains[i], subs[i]);
       if (into[i] == null) {
-        missing[misses++] = i;
+        misses.add(new Miss(mains[i], subs[i], i));
       }
     }
-    if (misses > 0) {
-      fetch(mains, subs, Arrays.copyOf(missing, misses), into);
-    }
+    return misses.isEmpty() || fetch(misses, bytesMax, into);
   }
 
-  private void fetch(long[] mains, int[] subs, int[] missing, @Nullable Bytes[] into) {
+  private boolean fetch(List<Miss> misses, long bytesMax, @Nullable Bytes[] into) {
     // In key order, in which engines find them fastest.
-    List<Miss> misses = new ArrayList<>(missing.length);
-    for (int position : missing) {
-      misses.add(new Miss(mains[position], subs[position], position));
-    }
     Collections.sort(misses);
     List<Bytes> keys = new ArrayList<>(misses.size());
     misses.forEach(miss -> keys.add(RevisionKey.encode(miss.main(), miss.sub(), false)));
-    boolean keep = isWorthKeeping(missing.length);
-    try (StorageView view = engine.view()) {
-      view.get(
-          Tables.REVISIONS,
-          keys,
-          (found, value) -> {
-            Miss miss = misses.get(found);
-            Bytes record = FORMAT.open(keys.get(found), value);
-            into[miss.position()] = record;
-            if (keep) {
-              cache.insert(miss.main(), miss.sub(), record);
+    boolean keep = isWorthKeeping(misses.size());
+    var found =
+        new StorageView.Found() {
+          long bytes;
+
+          @Override
+          public void value(int position, Bytes value) {
+            bytes += value.length();
+            if (bytes <= bytesMax) {
+              Miss miss = misses.get(position);
+              Bytes record = FORMAT.open(keys.get(position), value);
+              into[miss.position()] = record;
+              if (keep) {
+                cache.insert(miss.main(), miss.sub(), record);
+              }
             }
-          });
+          }
+        };
+    try (StorageView view = engine.view()) {
+      view.get(Tables.REVISIONS, keys, found);
+      if (found.bytes > bytesMax) {
+        return false;
+      }
       checkNoneMissing(misses, into);
+      return true;
     } catch (StorageException.Damaged damaged) {
       whenDamaged.accept(damaged);
       throw damaged;

@@ -128,6 +128,19 @@ final class LongRangeTest {
   }
 
   @Test
+  void largeValuesBehindSmallOnesAreAllReadFromTheEngine() {
+    for (int i = 0; i < 60; i++) {
+      put(i, i < 10 ? 1 : 500_000);
+    }
+    world.time.passMillis(1000);
+    put(KEYS, 1); // Drops flushed records from memory.
+
+    List<List<Bytes>> parts = parts(longAnswer(NarrowCall.withoutLine(0), limited(60)));
+
+    assertThat(keys(parts)).containsExactlyElementsOf(expectedKeys(60));
+  }
+
+  @Test
   void nothingIsReadBeforeTheTurnHasCome() {
     NarrowCall call = new NarrowCall(0);
     CompletionStage<? extends RangeAnswer> asked = ask(call, ALL);

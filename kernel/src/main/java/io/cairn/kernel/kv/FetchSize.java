@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.kv;
+
+import io.cairn.spi.environment.OnLane;
+
+/**
+ * How many records one read fetches at a time.
+ *
+ * <p>Each fetch costs a view of the engine and a seek, so few are best. But the size of records is
+ * known only once they are in memory. So the first fetch is small, and each further one expects
+ * records like the last. If very large records follow small ones, the fetch exceeds {@link
+ * #bytesMax} and is repeated with fewer.
+ */
+@OnLane("owner")
+final class FetchSize {
+  /** So many records are fetched whatever their size. */
+  private static final int RECORDS_MIN = 4;
+
+  private static final int RECORDS_MAX = 256;
+  private static final long BYTES_WANTED = 1 << 20;
+
+  private int recordsMax = RECORDS_MAX;
+
+  /** The average of the last fetch; 0 before the first. */
+  private long recordBytes;
+
+  /** What a fetch of {@code records} may take from the engine. */
+  static long bytesMax(int records) {
+    return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * BYTES_WANTED;
+  }
+
+  /** The records of the next fetch, which need not have more than {@code bytes}. */
+  int next(long bytes) {
+    return recordBytes == 0
+        ? RECORDS_MIN
+        : Math.clamp(Math.ceilDiv(Math.min(bytes, BYTES_WANTED), recordBytes), 1, recordsMax);
+  }
+
+  void fetched(int records, long bytes) {
+    recordBytes = bytes / records;
+  }
+
+  void exceeded(int records) {
+    recordsMax = Math.max(RECORDS_MIN, records / 8);
+  }
+}
