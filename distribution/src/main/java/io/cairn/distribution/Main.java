@@ -114,7 +114,9 @@ public final class Main {
       if (acceptsTls) {
         signal.onHangup(server::refreshCertificates);
       }
-      if (!server.start(signal.received()).isEmpty()) {
+      // The objects of the start live as long as the process. Otherwise the first two collections
+      // would copy them while requests wait, each in five times the usual pause.
+      if (!server.start(signal.received(), System::gc).isEmpty()) {
         InitDaemon.tellReady(System.getenv(InitDaemon.VARIABLE), log);
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();

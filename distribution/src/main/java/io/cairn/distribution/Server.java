@@ -105,9 +105,18 @@ public final class Server {
    *     running
    */
   public List<InetSocketAddress> start(CompletableFuture<?> stopRequested) throws StartException {
+    return start(stopRequested, () -> {});
+  }
+
+  /**
+   * The same; {@code recovered} runs once the state is loaded, before any member or client is
+   * served.
+   */
+  List<InetSocketAddress> start(CompletableFuture<?> stopRequested, Runnable recovered)
+      throws StartException {
     StartException failure;
     try {
-      return startSteps(stopRequested);
+      return startSteps(stopRequested, recovered);
     } catch (StartException e) {
       failure = e;
     } catch (StorageException | ConsensusException | IllegalStateException e) {
@@ -153,7 +162,7 @@ public final class Server {
     return departed;
   }
 
-  private List<InetSocketAddress> startSteps(CompletableFuture<?> stopRequested)
+  private List<InetSocketAddress> startSteps(CompletableFuture<?> stopRequested, Runnable recovered)
       throws StartException, IOException {
     DescriptorPlan descriptors = DescriptorPlan.ofThisProcess();
     descriptors.requireEnough();
@@ -232,6 +241,7 @@ public final class Server {
     started.add("consensus and state machine", kernel::stop);
     CompletableFuture<Void> announced = kernel.start().toCompletableFuture();
     home.recordFirstStart();
+    recovered.run();
     network.start(
         new PeerIdentity(self.clusterId(), self.memberId(), self.incarnation(), self.boot()));
     pages.ifPresent(served -> served.open(kernel));

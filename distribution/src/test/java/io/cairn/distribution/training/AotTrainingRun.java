@@ -116,6 +116,7 @@ public final class AotTrainingRun {
     return NettyChannelBuilder.forAddress("127.0.0.1", address.getPort())
         .usePlaintext()
         .directExecutor()
+        .intercept(new EtcdClientHeaders())
         .build();
   }
 

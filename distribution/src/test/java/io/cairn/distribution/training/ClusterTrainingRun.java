@@ -41,9 +41,10 @@ final class ClusterTrainingRun {
   /** So few puts in all that three members' caches fit into the heap of one. */
   private static final int ROUNDS = 5;
 
-  private static final int PUTS_AT_LEADER = 10_000;
+  private static final int PUTS_AT_LEADER = 9_000;
   private static final int GETS_AT_LEADER = 8_000;
-  private static final int REQUESTS_AT_FOLLOWER = 1_000;
+  private static final int PUTS_AT_FOLLOWER = 2_000;
+  private static final int GETS_AT_FOLLOWER = 8_000;
   private static final int IN_FLIGHT = 64;
   private static final int KEYS = 1_000;
   private static final long SECONDS_MAX = 60;
@@ -167,8 +168,8 @@ final class ClusterTrainingRun {
     for (int round = 0; round < ROUNDS; round++) {
       puts(leader, PUTS_AT_LEADER);
       gets(leader, GETS_AT_LEADER);
-      puts(follower, REQUESTS_AT_FOLLOWER);
-      gets(follower, REQUESTS_AT_FOLLOWER);
+      puts(follower, PUTS_AT_FOLLOWER);
+      gets(follower, GETS_AT_FOLLOWER);
     }
   }
 
