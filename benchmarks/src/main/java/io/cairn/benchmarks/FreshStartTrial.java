@@ -12,7 +12,11 @@ import java.util.function.BiConsumer;
 
 /** A server without data: how soon it answers, and how fast and how steadily while it is new. */
 final class FreshStartTrial implements Trial {
-  private static final Set<Kind> LOADED = EnumSet.of(Kind.FIRST, Kind.SECOND, Kind.STOP);
+  private static final Set<Kind> LOADED =
+      EnumSet.of(Kind.FIRST, Kind.SECOND, Kind.GETSECOND, Kind.STOP);
+
+  /** Few, because they are written before each measured start. */
+  private static final int GET_KEYS = 10_000;
 
   @Override
   public List<Row> of(List<Row> rows) {
@@ -44,11 +48,19 @@ final class FreshStartTrial implements Trial {
     }
   }
 
-  private static Sample load(ServerProcess server, Row row, Settings settings) throws IOException {
+  private static Sample load(ServerProcess server, Row row, Settings settings)
+      throws IOException, InterruptedException {
     Workload puts = Workload.of(Operation.PUT, row.inFlight(), settings.keys());
     return switch (row.kind()) {
       case FIRST -> Sample.requests(server.load(puts, row.size()));
       case SECOND -> Sample.requests(server.load(puts, row.size() - 1, 1));
+      case GETSECOND -> {
+        Trial.fill(server, GET_KEYS);
+        server.stop();
+        server.start();
+        Workload gets = Workload.of(Operation.GET, row.inFlight(), GET_KEYS);
+        yield Sample.requests(server.loadAll(gets, row.size() - 1, 1));
+      }
       // After the first second, in which a new server answers slowly anyway, and long enough for
       // memory to be used for the first time and again.
       default ->

@@ -20,13 +20,14 @@ import java.util.stream.Collectors;
 record Row(Kind kind, int size, int inFlight) {
   /** Everything that the goals speak of. */
   static final String USUAL =
-      "start,first20000:64,second1:16,second2:16,stop:256,put:1,put:64,put:256,put:1000,txn:256,cas:256,watch100:16,"
+      "start,first20000:64,second1:16,second2:16,getsecond1:16,getsecond2:16,stop:256,"
+          + "put:1,put:64,put:256,put:1000,txn:256,cas:256,watch100:16,"
           + "compacting:64,get:64,sget:256,range100:64,range1000:16,memory,disk,restart,"
           + "cold1000:16,page500:16,slowdisk:64,slowdisk:256";
 
   /** What a cluster is measured with. */
   static final String OF_CLUSTERS =
-      "put:64,put:256,put:1000,allput:256,get:64,get:256,allget:64,allget:256";
+      "put:64,put:256,put:1000,allput:256,get:64,get:256,allget:64,allget:256,getsecond9:64";
 
   private static final Pattern FORM = Pattern.compile("([a-z]+)([0-9]{0,8})(?::([0-9]{1,6}))?");
 
@@ -35,6 +36,7 @@ record Row(Kind kind, int size, int inFlight) {
     START(Unit.SECONDS, false, false, "start to first put"),
     FIRST(Unit.PER_SECOND, true, true, "first puts after start"),
     SECOND(Unit.PER_SECOND, true, true, "put, in that second after start"),
+    GETSECOND(Unit.PER_SECOND, true, true, "get through all members, in that second after restart"),
     STOP(Unit.MILLISECONDS, false, true, "longest time without an answer, put"),
     PUT(Unit.PER_SECOND, false, true, "put"),
     ALLPUT(Unit.PER_SECOND, false, true, "put, through all members"),

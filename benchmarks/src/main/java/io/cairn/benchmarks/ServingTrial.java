@@ -124,6 +124,7 @@ final class ServingTrial implements Trial {
       case START,
           FIRST,
           SECOND,
+          GETSECOND,
           STOP,
           COMPACTINGTAIL,
           MEMORY,

@@ -85,7 +85,9 @@ final class ReportTest {
     assertThatThrownBy(() -> Row.parse(List.of(text)))
         .isInstanceOf(UsageException.class)
         .hasMessageStartingWith(
-            "no row '" + text + "'; there are start, firstSIZE:N, secondSIZE:N, stop:N, put:N,");
+            "no row '"
+                + text
+                + "'; there are start, firstSIZE:N, secondSIZE:N, getsecondSIZE:N, stop:N,");
   }
 
   @Test
