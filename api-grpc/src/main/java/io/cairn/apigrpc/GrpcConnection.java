@@ -13,6 +13,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.netty.channel.Channel;
 import java.util.List;
@@ -50,7 +51,12 @@ final class GrpcConnection implements Endpoint.Server {
     } else if (method == null) {
       stream.writeTrailers(GrpcHeaders.trailersOnly(methods.refusalOf(headers.path())));
     } else {
-      new GrpcStream(stream, method, attributes).start(headers, deadlines);
+      GrpcStream call = new GrpcStream(stream, method, attributes);
+      try {
+        call.start(headers, deadlines);
+      } catch (RuntimeException | Error e) {
+        call.close(environment.statusOf(e), new Metadata());
+      }
     }
   }
 

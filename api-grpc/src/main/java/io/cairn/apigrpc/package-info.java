@@ -11,7 +11,8 @@
  * io.cairn.apigrpc.StatusMapping} knows texts and codes.
  *
  * <p>Start reading at {@link io.cairn.apigrpc.GrpcTransport}, then {@link
- * io.cairn.apigrpc.UnaryCall} for the path of one request.
+ * io.cairn.apigrpc.GrpcConnection} and {@link io.cairn.apigrpc.UnaryCall} for the path of one
+ * request.
  */
 @NullMarked
 package io.cairn.apigrpc;

@@ -153,6 +153,20 @@ final class GrpcConnectionTest {
         .containsExactly(false, true, true, true);
   }
 
+  @Test
+  void failureToBeginACallEndsOnlyThatCall() throws Exception {
+    call(1, ":path", "/Test/Broken");
+    call(3);
+    client.data(3, message(0, new byte[1]), true);
+
+    assertThat(client.read())
+        .endsWith("TRAILERS 3 grpc-status=0")
+        .first()
+        .asString()
+        .contains("grpc-status=13");
+    assertThat(fixture.logged().removeFirst()).contains("planted");
+  }
+
   private ChannelHandler connection(Channel channel) {
     new LoopQueue(channel.eventLoop()).bind();
     CallEnvironment environment =
@@ -172,6 +186,11 @@ final class GrpcConnectionTest {
                 (_, bytes) -> CompletableFuture.completedFuture(received.add(bytes)),
                 _ -> new Reply(0))
             .unary("Wait", bytes -> bytes, (caller, _) -> neverAnswer(caller), _ -> new Reply(0))
+            .bidirectional(
+                "Broken",
+                (_, _, _) -> {
+                  throw new IllegalStateException("planted");
+                })
             .build();
     return new Http2Handler(
         new Http2Options(100, RequestReader.WINDOW_BYTES, 0, 0, 0),

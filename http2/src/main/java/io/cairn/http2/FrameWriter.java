@@ -164,10 +164,20 @@ final class FrameWriter {
     int before = current == null ? 0 : current.bytes;
     int capacity = Math.clamp(2L * (before + frameBytes), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
     passOn();
-    Chunk next = new Chunk(context.alloc().directBuffer(capacity));
+    Chunk next = new Chunk(allocate(capacity));
     current = next;
     flushSoon.run();
     return next;
+  }
+
+  private ByteBuf allocate(int capacity) {
+    try {
+      return context.alloc().directBuffer(capacity);
+    } catch (OutOfMemoryError e) {
+      // The peer would wait for the lost frame for ever.
+      context.executor().execute(() -> context.pipeline().fireExceptionCaught(e));
+      throw e;
+    }
   }
 
   private void passOn() {

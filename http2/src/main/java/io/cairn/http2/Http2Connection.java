@@ -104,9 +104,8 @@ final class Http2Connection {
     }
   }
 
-  /** Takes over bytes from the socket. {@link #flush} follows the last of a series of reads. */
+  /** Takes over bytes from the socket. */
   void read(ByteBuf bytes) {
-    isFlushDue = true;
     try {
       keepAlive.heard();
       reader.read(bytes);
@@ -121,7 +120,7 @@ final class Http2Connection {
 
   /** Sends what can be sent. */
   void flush() {
-    if (state == State.CLOSED) {
+    if (!isFlushDue || state == State.CLOSED) {
       return;
     }
     try {
@@ -172,6 +171,9 @@ final class Http2Connection {
 
   void remove(int stream) {
     streams.remove(stream);
+    if (state == State.DRAINING) {
+      flushSoon();
+    }
   }
 
   /** The queued bytes of a stream have changed. */
@@ -180,6 +182,9 @@ final class Http2Connection {
         Math.min(after, BACKLOG_BYTES_PER_STREAM) - Math.min(before, BACKLOG_BYTES_PER_STREAM);
   }
 
+  /**
+   * Also during a read: TLS may pass on bytes without a {@code channelReadComplete} behind them.
+   */
   private void flushSoon() {
     if (!isFlushDue && state != State.CLOSED) {
       isFlushDue = true;

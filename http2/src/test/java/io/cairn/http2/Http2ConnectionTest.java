@@ -302,6 +302,25 @@ final class Http2ConnectionTest {
     assertThat(client.channel().isOpen()).isFalse();
   }
 
+  @Test
+  void drainingEndsWhenTheClientResetsItsLastStream() {
+    client.send(Frame.headers(1));
+    var _ = client.channel().pipeline().close();
+    client.passMillis(5_000);
+    assertThat(client.read()).endsWith("GOAWAY 1 NO_ERROR");
+
+    client.send(Frame.of(Frames.RST_STREAM, 0, 1, 8));
+
+    assertThat(client.channel().isOpen()).isFalse();
+  }
+
+  @Test
+  void readThatIsNeverCompletedIsAnswered() {
+    client.channel().pipeline().fireChannelRead(Unpooled.wrappedBuffer(PING.encoded()));
+
+    assertThat(client.read()).containsExactly("PING ack");
+  }
+
   private Request open(int stream) {
     client.send(Frame.headers(stream));
     return server.requests.getLast();

@@ -26,7 +26,7 @@ final class ArchitectureMapTest {
   /** The modules in a server's process. */
   private static final Pattern SERVED =
       Pattern.compile(
-          "(api|auth|backend|consensus|distribution|environment|grpc|kernel|network|spi|tls)[^/]*/src/main/java/.*");
+          "(api|auth|backend|consensus|distribution|environment|grpc|http2|kernel|network|spi|tls)[^/]*/src/main/java/.*");
 
   private static final Pattern LOCK =
       Pattern.compile(
