@@ -7,7 +7,7 @@
  * ones. gRPC sees a connection only after a successful handshake. Handshakes compute on threads of
  * their own, so that event loops do not wait.
  *
- * <p>{@code UnixSocket} is for addresses that are files.
+ * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} is for those that are files.
  *
  * <p>This package knows no certificates: engines come from {@link io.cairn.spi.tls.TlsEngines}.
  *
