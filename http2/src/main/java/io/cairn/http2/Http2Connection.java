@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <caption>States</caption>
  * <tr><th>from</th><th>to</th><th>because</th></tr>
  * <tr><td>new</td><td>open</td><td>the peer's preface and settings have arrived</td></tr>
- * <tr><td>open</td><td>warned</td><td>a server {@link #drain drains}: a first GOAWAY tells the client to open no
- * more streams; those on their way are served (RFC 9113, 6.8)</td></tr>
+ * <tr><td>open</td><td>warned</td><td>a server {@link #drain drains}: a first GOAWAY tells the
+ * client to open no more streams; those on their way are served (RFC 9113, 6.8)</td></tr>
  * <tr><td>warned</td><td>draining</td><td>the client has answered the ping behind it, or is late: a
  * second GOAWAY names the last stream</td></tr>
  * <tr><td>draining</td><td>closed</td><td>the last stream has ended</td></tr>
@@ -44,6 +44,7 @@ final class Http2Connection {
 
   private static final int RECEIVE_WINDOW_BYTES = 4 << 20;
   private static final long WARNING_SECONDS = 5;
+  private static final long LINGER_SECONDS = 1;
   private static final long WARNING_PING = 1;
   private static final int FRAME_SIZE_LIMIT = 1 << 24;
 
@@ -67,7 +68,7 @@ final class Http2Connection {
   private final Map<Integer, Http2Stream> streams = new HashMap<>();
   private State state = State.NEW;
 
-  /** Limits the time in the states new and warned. */
+  /** Limits the time in the states new, warned and closed. */
   private @Nullable Future<?> timer;
 
   private int lastOpened;
@@ -136,7 +137,13 @@ final class Http2Connection {
     }
     if (state == State.DRAINING && streams.isEmpty()) {
       closed("the server has stopped");
-      var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> closeChannel());
+      // Clients close by themselves. If the server were first, a late frame of the client would
+      // reset
+      // the socket, and with it the end of the last response.
+      var _ =
+          context
+              .writeAndFlush(Unpooled.EMPTY_BUFFER)
+              .addListener(_ -> after(LINGER_SECONDS, this::closeChannel));
     }
   }
 

@@ -289,7 +289,7 @@ final class Http2ConnectionTest {
             "GOAWAY 1 NO_ERROR",
             "RST_STREAM 3 REFUSED_STREAM",
             "TRAILERS 1");
-    assertThat(client.channel().isOpen()).isFalse();
+    assertClosesAfterLingering();
   }
 
   @Test
@@ -299,7 +299,7 @@ final class Http2ConnectionTest {
     client.passMillis(5_000);
 
     assertThat(client.read()).endsWith("GOAWAY 0 NO_ERROR");
-    assertThat(client.channel().isOpen()).isFalse();
+    assertClosesAfterLingering();
   }
 
   @Test
@@ -311,7 +311,7 @@ final class Http2ConnectionTest {
 
     client.send(Frame.of(Frames.RST_STREAM, 0, 1, 8));
 
-    assertThat(client.channel().isOpen()).isFalse();
+    assertClosesAfterLingering();
   }
 
   @Test
@@ -319,6 +319,13 @@ final class Http2ConnectionTest {
     client.channel().pipeline().fireChannelRead(Unpooled.wrappedBuffer(PING.encoded()));
 
     assertThat(client.read()).containsExactly("PING ack");
+  }
+
+  private void assertClosesAfterLingering() {
+    client.send(update(0, 1));
+    assertThat(client.channel().isOpen()).isTrue();
+    client.passMillis(1_000);
+    assertThat(client.channel().isOpen()).isFalse();
   }
 
   private Request open(int stream) {

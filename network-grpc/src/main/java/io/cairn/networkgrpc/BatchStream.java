@@ -103,6 +103,7 @@ final class BatchStream implements Http2Stream.Listener {
   /** Ends the stream if the first batch cannot be accepted. */
   private boolean isFirstComplete() {
     if (incoming.format() == 0 && incoming.length() <= batchBytesMax) {
+      incoming.reserve();
       return incoming.missing() == 0;
     }
     endReason =
