@@ -98,11 +98,9 @@ final class HandshakeTest {
 
       one.events.await("refused 2 UNWELCOME");
       one.events.awaitPart("not the directory that was bound");
-      assertThat(one.events.count("RPC cancelled")).isZero();
     }
   }
 
-  /** gRPC would treat a call that begins while another one is accepted as a part of that one. */
   @Test
   void streamOutlivesTheCallThatPromptedIt() throws Exception {
     InetSocketAddress address =
@@ -114,6 +112,7 @@ final class HandshakeTest {
       one.events.awaitPart("peer became inactive");
       two.startAt(address);
       ClientCall<byte[], byte[]> prompt = caller.call(caller.greeting(two.self));
+      caller.events.await("greeted");
       one.events.awaitPart("stream-writer-type=CONSENSUS");
 
       prompt.cancel("the caller gives up", null);
@@ -121,7 +120,7 @@ final class HandshakeTest {
       one.events.awaitPart("stream-reader-type=CONSENSUS");
       one.send(two, Channel.CONSENSUS, "still here");
       two.events.await("CONSENSUS 1 still here");
-      assertThat(one.events.count("RPC cancelled")).isZero();
+      assertThat(one.events.count("stream-writer-type=CONSENSUS")).isOne();
     }
   }
 

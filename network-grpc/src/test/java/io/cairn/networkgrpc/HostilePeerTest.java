@@ -258,6 +258,11 @@ final class HostilePeerTest {
       call.start(
           new ClientCall.Listener<>() {
             @Override
+            public void onHeaders(Metadata greeting) {
+              events.add("greeted");
+            }
+
+            @Override
             public void onClose(Status status, Metadata trailers) {
               events.add("closed " + status.getCode() + " " + status.getDescription());
             }
