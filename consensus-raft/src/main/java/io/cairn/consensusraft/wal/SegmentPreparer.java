@@ -38,6 +38,9 @@ final class SegmentPreparer {
    */
   private static final int CHUNK_BYTES = 1 << 20;
 
+  /** Shared, because a direct buffer keeps its memory until the next garbage collection. */
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
+
   private final Disk disk;
   private final WalOptions options;
   private final WalIdentity identity;
@@ -226,7 +229,7 @@ final class SegmentPreparer {
   }
 
   private static void zero(DiskFile file, int length) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(length, CHUNK_BYTES));
+    ByteBuffer zeros = ZEROS.duplicate();
     for (int at = 0; at < length; at += CHUNK_BYTES) {
       zeros.clear().limit(Math.min(CHUNK_BYTES, length - at));
       file.write(at, zeros);
