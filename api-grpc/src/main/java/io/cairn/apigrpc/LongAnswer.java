@@ -197,7 +197,7 @@ final class LongAnswer {
   private void written(boolean isTaken, boolean last) {
     writing = false;
     if (!isTaken || call.isClosed()) {
-      // The stream has ended, which it reports to the call.
+      // The stream has ended, and the call with it.
       return;
     }
     if (slot != null) {

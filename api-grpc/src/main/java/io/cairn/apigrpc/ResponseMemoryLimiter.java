@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the bytes of large responses, from the store's reads to the socket.
  *
- * <p>The store collects a long response on the heap, and gRPC takes a complete response into its
- * buffers, however slowly the client reads. A few clients that request large ranges and do not read
- * would otherwise fill the memory of the process. So each call has an account: the store reserves
- * the memory that it collects, and any other large response is reserved before it is encoded.
- * Everything is released when the stream has ended. Bytes are counted once, although for a moment
- * they are both on the heap and in buffers. Small responses are not counted, because they would
- * wait behind the large ones for no benefit.
+ * <p>The store collects a long response on the heap, and the transport takes a complete response
+ * into its buffers, however slowly the client reads. A few clients that request large ranges and do
+ * not read would otherwise fill the memory of the process. So each call has an account: the store
+ * reserves the memory that it collects, and any other large response is reserved before it is
+ * encoded. Everything is released when the stream has ended. Bytes are counted once, although for a
+ * moment they are both on the heap and in buffers. Small responses are not counted, because they
+ * would wait behind the large ones for no benefit.
  *
  * <p>If there is not enough memory, there are three cases:
  *

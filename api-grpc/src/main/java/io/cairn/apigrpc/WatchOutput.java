@@ -152,7 +152,7 @@ final class WatchOutput {
   private void written(int bytes, boolean taken) {
     limiter.addPiece(-bytes);
     writing = false;
-    if (taken) { // Otherwise the stream has ended, which it reports to the call.
+    if (taken) { // Otherwise the stream has ended, and the call with it.
       source.goOn();
     }
   }

@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.concurrent.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -137,13 +138,7 @@ final class Http2Connection {
     }
     if (state == State.DRAINING && streams.isEmpty()) {
       closed("the server has stopped");
-      // Clients close by themselves. If the server were first, a late frame of the client would
-      // reset
-      // the socket, and with it the end of the last response.
-      var _ =
-          context
-              .writeAndFlush(Unpooled.EMPTY_BUFFER)
-              .addListener(_ -> after(LINGER_SECONDS, this::closeChannel));
+      var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> linger());
     }
   }
 
@@ -219,6 +214,17 @@ final class Http2Connection {
     } finally {
       closeChannel();
     }
+  }
+
+  /**
+   * Closes the sending side only, upon which the client closes the connection. A late frame that
+   * reached a closed socket would reset it, and discard the end of the last response.
+   */
+  private void linger() {
+    if (context.channel() instanceof DuplexChannel socket) {
+      var _ = socket.shutdownOutput();
+    }
+    after(LINGER_SECONDS, this::closeChannel);
   }
 
   private void closeChannel() {

@@ -45,7 +45,6 @@ final class BatchStream implements Http2Stream.Listener {
     this.receiver = receiver;
     this.incoming = new MessageBuffer(stream.allocator());
     this.batchBytesMax = (long) options.messageBytesMax() + FrameBatch.BYTES_MAX;
-    stream.listen(this);
   }
 
   /** Sends {@code frames} as one batch. */

@@ -39,6 +39,7 @@ final class Inbound implements BatchStream.Receiver {
     this.channel = channel;
     this.stream = stream;
     this.batches = new BatchStream(stream, environment.options(), this);
+    stream.listen(batches);
   }
 
   /** Sends this member's handshake, after which the other one sends messages. */

@@ -117,7 +117,7 @@ final class OutgoingCall {
     @Override
     public void connected(Http2Stream opened) {
       stream = opened;
-      var _ = new BatchStream(opened, options, this);
+      opened.listen(new BatchStream(opened, options, this));
       opened.writeHeaders(request);
       writable();
     }
