@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredRecords implements RecordReader {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
-  /** A read that misses so many records at once counts as a scan of the store. */
+  /** A read that misses so many records at once, and nearly all, counts as a scan. */
   private static final int SCAN_MISSES_MIN = 32;
 
   private static final int SCANS_PER_KEPT = 8;
@@ -71,15 +71,14 @@ public final class StoredRecords implements RecordReader {
         misses.add(new Miss(mains[i], subs[i], i));
       }
     }
-    return misses.isEmpty() || fetch(misses, bytesMax, into);
+    return misses.isEmpty() || fetch(misses, isWorthKeeping(misses.size(), count), bytesMax, into);
   }
 
-  private boolean fetch(List<Miss> misses, long bytesMax, @Nullable Bytes[] into) {
+  private boolean fetch(List<Miss> misses, boolean keep, long bytesMax, @Nullable Bytes[] into) {
     // In key order, in which engines find them fastest.
     Collections.sort(misses);
     List<Bytes> keys = new ArrayList<>(misses.size());
     misses.forEach(miss -> keys.add(RevisionKey.encode(miss.main(), miss.sub(), false)));
-    boolean keep = isWorthKeeping(misses.size());
     var found =
         new StorageView.Found() {
           long bytes;
@@ -135,8 +134,8 @@ public final class StoredRecords implements RecordReader {
    * cost of the scan itself. So only some parts of a scan go into a full cache; records that are
    * read repeatedly get there after a few reads.
    */
-  private boolean isWorthKeeping(int misses) {
-    return misses < SCAN_MISSES_MIN
+  private boolean isWorthKeeping(int misses, int count) {
+    return misses < Math.max(SCAN_MISSES_MIN, count - count / 8)
         || !cache.isFull()
         || Math.floorMod(scans.getAndIncrement(), SCANS_PER_KEPT) == 0;
   }
