@@ -65,11 +65,14 @@ final class ThreadLanesTest {
       CompletableFuture<String> thread = new CompletableFuture<>();
       List<String> cancelledRan = new ArrayList<>();
 
-      lanes.after(TimeUnit.MILLISECONDS.toNanos(1), lane, () -> cancelledRan.add("ran")).cancel();
-      lanes.after(
-          TimeUnit.MILLISECONDS.toNanos(5),
-          lane,
-          () -> thread.complete(Thread.currentThread().getName()));
+      // On the lane, so that the task cannot begin before it is cancelled.
+      lane.execute(() -> {
+        lanes.after(0, lane, () -> cancelledRan.add("ran")).cancel();
+        lanes.after(
+            TimeUnit.MILLISECONDS.toNanos(5),
+            lane,
+            () -> thread.complete(Thread.currentThread().getName()));
+      });
 
       assertThat(thread.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isEqualTo("cairn-test");
       assertThat(cancelledRan).isEmpty();
