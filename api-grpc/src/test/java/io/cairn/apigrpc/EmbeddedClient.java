@@ -52,6 +52,10 @@ final class EmbeddedClient implements AutoCloseable {
             context, stream, Unpooled.wrappedBuffer(data), 0, isLast, client.newPromise()));
   }
 
+  void cancel(int stream) {
+    transmit(writer.writeRstStream(context, stream, Http2Error.CANCEL.code(), client.newPromise()));
+  }
+
   void passMillis(long millis) {
     server.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
     server.runPendingTasks();

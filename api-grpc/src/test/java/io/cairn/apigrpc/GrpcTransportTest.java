@@ -211,14 +211,12 @@ final class GrpcTransportTest {
     CountDownLatch ended = new CountDownLatch(1);
     CountDownLatch endedBefore = new CountDownLatch(1);
 
-    assertFails(
-        () ->
-            kv().withDeadlineAfter(200, TimeUnit.MILLISECONDS).put(PutRequest.getDefaultInstance()),
-        Status.Code.DEADLINE_EXCEEDED,
-        null);
-
+    var put = KVGrpc.newFutureStub(fixture.channel()).put(PutRequest.getDefaultInstance());
     Caller.Call call = store.nextAsked().caller().call();
     call.onEnd(ended::countDown);
+
+    put.cancel(true);
+
     assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
     assertThat(call.ended()).isTrue();
     call.onEnd(endedBefore::countDown);
