@@ -106,6 +106,11 @@ public final class Configuration {
     return voters.length / 2 + 1;
   }
 
+  /** Whether the voters among two different members form a majority. */
+  boolean isQuorum(long one, long other) {
+    return (isVoter(one) ? 1 : 0) + (isVoter(other) ? 1 : 0) >= quorum();
+  }
+
   /** The id of the voter at a position from 0 to {@link #voterCount}. */
   public long voter(int position) {
     return voters[position];

@@ -337,8 +337,17 @@ public final class RaftCore {
   }
 
   private void readIndexForOther(Message.ReadIndexRequest request) {
-    if (state.role instanceof Leader && state.configuration.find(request.header().from()) != null) {
-      state.reads.addRemote(request.header().from(), request.request());
+    long from = request.header().from();
+    if (!(state.role instanceof Leader) || state.configuration.find(from) == null) {
+      return;
+    }
+    // The follower was in this term after its reads began, and so is the leader. If the two are a
+    // quorum, no later term had a leader by then, which is all that a round would prove.
+    if (state.configuration.isQuorum(state.self, from) && state.termStarted()) {
+      state.out.send(
+          new Message.ReadIndexResponse(state.header(from), request.request(), state.commit));
+    } else {
+      state.reads.addRemote(from, request.request());
     }
   }
 
