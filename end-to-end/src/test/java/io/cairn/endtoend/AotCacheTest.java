@@ -36,7 +36,10 @@ final class AotCacheTest {
 
     assertThat(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
     assertThat(process.exitValue()).isZero();
-    assertThat(loaded(log, "shared objects file")).hasSizeGreaterThan(1000);
+    assertThat(loaded(log, "shared objects file"))
+        .hasSizeGreaterThan(1000)
+        .as("the client of the training run stays out of the cache")
+        .doesNotContain("io.grpc.internal.ManagedChannelImpl");
     assertThat(loaded(log, "file:"))
         .filteredOn(name -> !name.startsWith(WITHOUT_LIBRARY) && !name.startsWith(HELP))
         .isEmpty();

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 
@@ -34,10 +33,10 @@ final class HttpTrainingRun {
    *
    * @throws IOException if an answer is not one of HTTP/1.1
    */
-  static void run(InetSocketAddress server) throws IOException {
+  static void run(int port) throws IOException {
     for (int round = 0; round < ROUNDS; round++) {
       for (String request : REQUESTS) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
           socket.getOutputStream().write(request.getBytes(ISO_8859_1));
           String answer = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
           if (!answer.startsWith("HTTP/1.1 200")) {
