@@ -107,14 +107,21 @@ public final class FileDisk implements Disk {
   }
 
   private record ChannelFile(FileChannel channel, boolean syncs) implements DiskFile {
+    /**
+     * The JDK passes a heap buffer to the system through a native one of the same size, which the
+     * thread then keeps for its life. A whole segment of the log would cost each thread 16 MB.
+     */
+    private static final int HEAP_PIECE_BYTES = 256 << 10;
+
     @Override
     public int read(long at, ByteBuffer target) throws IOException {
       int total = 0;
       while (target.hasRemaining()) {
-        int count = channel.read(target, at + total);
+        int count = channel.read(nextPiece(target), at + total);
         if (count < 0) {
           return total == 0 ? -1 : total;
         }
+        target.position(target.position() + count);
         total += count;
       }
       return total;
@@ -124,8 +131,15 @@ public final class FileDisk implements Disk {
     public void write(long at, ByteBuffer source) throws IOException {
       long next = at;
       while (source.hasRemaining()) {
-        next += channel.write(source, next);
+        int count = channel.write(nextPiece(source), next);
+        source.position(source.position() + count);
+        next += count;
       }
+    }
+
+    private static ByteBuffer nextPiece(ByteBuffer buffer) {
+      int bytesMax = buffer.isDirect() ? Integer.MAX_VALUE : HEAP_PIECE_BYTES;
+      return buffer.slice(buffer.position(), Math.min(buffer.remaining(), bytesMax));
     }
 
     @Override
