@@ -18,27 +18,37 @@ import org.jspecify.annotations.Nullable;
  * times: the jumps of a chain form the skew-binary numbers that E. W. Myers describes in "An
  * applicative random-access stack". A jump spans as many records as the two jumps that it leaps
  * over, and one more, when those two are equally long; otherwise it is the plain link.
+ *
+ * <p>Revisions and versions take four bytes each, and eight on the pages that are begun after one
+ * of them has needed more. So a record takes 32 bytes in all but the oldest stores, and 48 there.
  */
 final class HistoryPages {
 
-  private static final int RECORD = 48;
-  private static final int AT_MAIN = 0;
-  private static final int AT_CREATE = 8;
-  private static final int AT_VERSION = 16;
-  private static final int AT_JUMP_MAIN = 24;
-  private static final int AT_SUB = 32;
-  private static final int AT_LINK = 36;
-  private static final int AT_JUMP = 40;
-  private static final int AT_SPAN = 44;
+  private static final int AT_SUB = 0;
+  private static final int AT_LINK = 4;
+  private static final int AT_JUMP = 8;
+  private static final int AT_SPAN = 12;
+  private static final int AT_NUMBERS = 16;
+
+  // The order of a record's numbers, which have the width of their page.
+  private static final int MAIN = 0;
+  private static final int CREATE = 1;
+  private static final int VERSION = 2;
+  private static final int JUMP_MAIN = 3;
+  private static final int NUMBERS = 4;
+
+  // A page begins with the number of records in use, and the width.
+  private static final int AT_USED = 0;
+  private static final int AT_WIDTH = 2;
+  private static final int HEADER = 32;
 
   private static final int SLOT_BITS = 7;
-  private static final int PER_PAGE = (Page.SIZE - 8) / RECORD;
-  private static final int AT_USED = PER_PAGE * RECORD;
 
   private final PageSlab slab;
   private final IntConsumer discard;
   private int filling;
-  private int filled = PER_PAGE;
+  private int filled;
+  private int width = Integer.BYTES;
 
   /** Frees pages by passing them to {@code discard}. */
   HistoryPages(PageSlab slab, IntConsumer discard) {
@@ -48,23 +58,6 @@ final class HistoryPages {
 
   /** Puts a record on top of the chain {@code link} (0: an empty one) and returns the new chain. */
   int push(long create, long main, long version, int sub, int link) {
-    if (filled == PER_PAGE) {
-      turnPage();
-    }
-    PageMemory s = slab.memory(filling);
-    long b = PageSlab.base(filling);
-    long at = b + (long) filled * RECORD;
-    s.setLong(at + AT_MAIN, main);
-    s.setLong(at + AT_CREATE, create);
-    s.setLong(at + AT_VERSION, version);
-    s.setInt(at + AT_SUB, sub);
-    s.setInt(at + AT_LINK, link);
-    setJump(s, at, link);
-    s.setShort(b + AT_USED, (short) (s.getShort(b + AT_USED) + 1));
-    return filling << SLOT_BITS | filled++;
-  }
-
-  private void setJump(PageMemory s, long at, int link) {
     int jump = link;
     int span = 1;
     if (link != 0) {
@@ -74,16 +67,47 @@ final class HistoryPages {
         span = 1 + 2 * span(slab, link);
       }
     }
+    long jumpMain = jump == 0 ? 0 : main(slab, jump);
+    int id = allocate((main | create | version | jumpMain) >>> Integer.SIZE != 0);
+    PageMemory s = slab.memory(filling);
+    long at = at(id, width);
+    s.setInt(at + AT_SUB, sub);
+    s.setInt(at + AT_LINK, link);
     s.setInt(at + AT_JUMP, jump);
     s.setInt(at + AT_SPAN, span);
-    s.setLong(at + AT_JUMP_MAIN, jump == 0 ? 0 : main(slab, jump));
+    setNumber(s, at, MAIN, main);
+    setNumber(s, at, CREATE, create);
+    setNumber(s, at, VERSION, version);
+    setNumber(s, at, JUMP_MAIN, jumpMain);
+    return id;
+  }
+
+  private int allocate(boolean isWide) {
+    if (isWide && width < Long.BYTES) {
+      width = Long.BYTES;
+      turnPage();
+    } else if (filling == 0 || filled == capacity(width)) {
+      turnPage();
+    }
+    slab.memory(filling)
+        .setShort(PageSlab.base(filling) + AT_USED, (short) (used(slab, filling) + 1));
+    return filling << SLOT_BITS | filled++;
+  }
+
+  private void setNumber(PageMemory s, long at, int which, long value) {
+    if (width == Long.BYTES) {
+      s.setLong(at + AT_NUMBERS + (long) which * width, value);
+    } else {
+      s.setInt(at + AT_NUMBERS + (long) which * width, (int) value);
+    }
   }
 
   private void turnPage() {
     seal();
     filling = slab.allocate();
     filled = 0;
-    slab.memory(filling).setLong(PageSlab.base(filling) + AT_USED, 0);
+    slab.memory(filling).setShort(PageSlab.base(filling) + AT_USED, (short) 0);
+    slab.memory(filling).setByte(PageSlab.base(filling) + AT_WIDTH, (byte) width);
   }
 
   /**
@@ -93,7 +117,6 @@ final class HistoryPages {
   void seal() {
     int sealed = filling;
     filling = 0;
-    filled = PER_PAGE;
     if (sealed != 0 && used(slab, sealed) == 0) {
       discard.accept(sealed);
     }
@@ -118,7 +141,7 @@ final class HistoryPages {
   /** Whether the record lies on a page most of which is unused. */
   boolean isSparse(int id) {
     int page = id >>> SLOT_BITS;
-    return page != filling && used(slab, page) < PER_PAGE / 4;
+    return page != filling && used(slab, page) < capacity(width(slab, page)) / 4;
   }
 
   /** The record of a chain that was current at {@code revision}; null if the key was absent. */
@@ -130,16 +153,10 @@ final class HistoryPages {
   /** The newest record of a chain with a main revision of at most {@code revision}, 0 if none. */
   static int seek(PageSlab slab, int chain, long revision) {
     int id = chain;
-    while (id != 0) {
-      PageMemory s = slab.memory(id >>> SLOT_BITS);
-      long at = at(id);
-      if (s.getLong(at + AT_MAIN) <= revision) {
-        return id;
-      }
-      id =
-          s.getLong(at + AT_JUMP_MAIN) > revision ? s.getInt(at + AT_JUMP) : s.getInt(at + AT_LINK);
+    while (id != 0 && main(slab, id) > revision) {
+      id = number(slab, id, JUMP_MAIN) > revision ? jump(slab, id) : link(slab, id);
     }
-    return 0;
+    return id;
   }
 
   /** Whether a chain has more than {@code records} records. */
@@ -152,49 +169,69 @@ final class HistoryPages {
   }
 
   static KeyRecord record(PageSlab slab, int id) {
-    PageMemory s = slab.memory(id >>> SLOT_BITS);
-    long at = at(id);
-    return new KeyRecord(
-        s.getLong(at + AT_CREATE),
-        s.getLong(at + AT_MAIN),
-        s.getInt(at + AT_SUB),
-        s.getLong(at + AT_VERSION));
+    return new KeyRecord(create(slab, id), main(slab, id), sub(slab, id), version(slab, id));
   }
 
   static long main(PageSlab slab, int id) {
-    return slab.memory(id >>> SLOT_BITS).getLong(at(id) + AT_MAIN);
+    return number(slab, id, MAIN);
   }
 
   static long create(PageSlab slab, int id) {
-    return slab.memory(id >>> SLOT_BITS).getLong(at(id) + AT_CREATE);
+    return number(slab, id, CREATE);
   }
 
   static long version(PageSlab slab, int id) {
-    return slab.memory(id >>> SLOT_BITS).getLong(at(id) + AT_VERSION);
+    return number(slab, id, VERSION);
   }
 
   static int sub(PageSlab slab, int id) {
-    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_SUB);
+    return field(slab, id, AT_SUB);
   }
 
   /** The next older record, 0 at the end. */
   static int link(PageSlab slab, int id) {
-    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_LINK);
+    return field(slab, id, AT_LINK);
   }
 
   private static int jump(PageSlab slab, int id) {
-    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_JUMP);
+    return field(slab, id, AT_JUMP);
   }
 
   private static int span(PageSlab slab, int id) {
-    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + AT_SPAN);
+    return field(slab, id, AT_SPAN);
   }
 
   static int used(PageSlab slab, int page) {
     return slab.memory(page).getShort(PageSlab.base(page) + AT_USED) & 0xffff;
   }
 
-  private static long at(int id) {
-    return PageSlab.base(id >>> SLOT_BITS) + (long) (id & ((1 << SLOT_BITS) - 1)) * RECORD;
+  private static int field(PageSlab slab, int id, int offset) {
+    int page = id >>> SLOT_BITS;
+    return slab.memory(page).getInt(at(id, width(slab, page)) + offset);
+  }
+
+  private static long number(PageSlab slab, int id, int which) {
+    int page = id >>> SLOT_BITS;
+    int width = width(slab, page);
+    long at = at(id, width) + AT_NUMBERS + (long) which * width;
+    PageMemory s = slab.memory(page);
+    return width == Long.BYTES ? s.getLong(at) : Integer.toUnsignedLong(s.getInt(at));
+  }
+
+  private static int width(PageSlab slab, int page) {
+    return slab.memory(page).getByte(PageSlab.base(page) + AT_WIDTH);
+  }
+
+  private static int capacity(int width) {
+    return (Page.SIZE - HEADER) / recordBytes(width);
+  }
+
+  private static int recordBytes(int width) {
+    return AT_NUMBERS + NUMBERS * width;
+  }
+
+  private static long at(int id, int width) {
+    long slot = id & ((1 << SLOT_BITS) - 1);
+    return PageSlab.base(id >>> SLOT_BITS) + HEADER + slot * recordBytes(width);
   }
 }

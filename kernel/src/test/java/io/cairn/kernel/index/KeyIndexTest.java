@@ -381,24 +381,39 @@ final class KeyIndexTest {
     }
   }
 
-  @Test
-  void historyOfAHotKeyIsReadAtEveryRevision() {
+  /** The revisions pass the limits of signed and unsigned 32 bits, or lie far beyond. */
+  @ParameterizedTest
+  @ValueSource(longs = {2, (1L << 31) - 20_000, (1L << 32) - 20_000, 1L << 60})
+  void historyOfAHotKeyIsReadAtEveryRevision(long first) {
     try (KeyIndex index = new KeyIndex()) {
       Bytes key = Bytes.utf8("hot");
-      int last = 60_000;
-      for (int i = 2; i <= last; i++) {
+      long last = first + 40_000;
+      for (long i = first; i <= last; i++) {
         index.writer().put(key, i, 0);
       }
 
-      for (int i = 2; i <= last; i++) {
-        assertThat(index.writer().get(key, i)).isEqualTo(new KeyRecord(2, i, 0, i - 1));
+      for (long i = first; i <= last; i++) {
+        assertThat(index.writer().get(key, i)).isEqualTo(new KeyRecord(first, i, 0, i - first + 1));
       }
 
-      IndexCompaction compaction = index.writer().compaction(1000);
+      IndexCompaction compaction = index.writer().compaction(first + 1000);
       while (compaction.step(1000, (main, sub, tombstone) -> {})) {}
-      for (int i = 1000; i <= last; i += 7) {
-        assertThat(index.writer().get(key, i)).isEqualTo(new KeyRecord(2, i, 0, i - 1));
+      for (long i = first + 1000; i <= last; i += 7) {
+        assertThat(index.writer().get(key, i)).isEqualTo(new KeyRecord(first, i, 0, i - first + 1));
       }
+    }
+  }
+
+  @Test
+  void olderRevisionOfAKeyTakes33BytesAtMost() {
+    try (KeyIndex index = new KeyIndex()) {
+      int revisions = 100_000;
+
+      for (int i = 1; i <= revisions; i++) {
+        index.writer().put(Bytes.utf8("hot"), i, 0);
+      }
+
+      assertThat((long) index.slab().pagesUsed() * Page.SIZE).isLessThan(33L * revisions);
     }
   }
 
