@@ -7,7 +7,10 @@ import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The revisions are divided among partitions, each of which one thread fills; records of a
  * partition come in revision order, and every revision of a partition is older than those of the
- * next one. A partition sorts up to 262 144 records at a time by key and packs them into leaves, a
+ * next one. A partition sorts up to 65 536 records at a time by key and packs them into leaves, a
  * <em>run</em>; {@link #finish} merges the runs of all partitions and frees their pages meanwhile.
  * So the heap does not grow with the number of records, and the memory outside the heap is about
  * that of the final index.
@@ -32,6 +35,9 @@ public final class IndexLoader {
   private final LeasedKeys leased;
   private final long batch;
   private final List<Partition> partitions = new ArrayList<>();
+
+  /** The empty runs of closed partitions: no more are needed than partitions are filled at once. */
+  private final Queue<LoadRun> spareRuns = new ConcurrentLinkedQueue<>();
 
   IndexLoader(
       KeyIndex index,
@@ -268,9 +274,9 @@ public final class IndexLoader {
   /** Takes the records of a range of revisions. */
   @OnLane("loader")
   public final class Partition implements AutoCloseable {
-    private final LoadRun run = new LoadRun();
     private final HistoryPages history = new HistoryPages(slab, slab::free);
     private final List<PageRows> runs = new ArrayList<>();
+    private @Nullable LoadRun filling;
     private boolean closed;
     private long lastMain;
     private int lastSub;
@@ -311,24 +317,28 @@ public final class IndexLoader {
     }
 
     private void add(Bytes key, long main, int sub, long create, long version, long lease) {
-      if (run.isFull(key.length())) {
-        pack();
+      LoadRun run = filling;
+      if (run == null) {
+        run = Objects.requireNonNullElseGet(spareRuns.poll(), LoadRun::new);
+        filling = run;
+      } else if (run.isFull(key.length())) {
+        pack(run);
       }
       run.add(key, create, main, sub, version, lease);
     }
 
-    private void pack() {
+    private void pack(LoadRun run) {
       run.sort();
       PagePacker packer = new PagePacker(slab, batch, false);
       for (int from = 0; from < run.count; ) {
-        from = packKey(packer, from);
+        from = packKey(run, packer, from);
       }
       runs.add(packer.finish());
       run.clear();
     }
 
     /** Packs all records of a key, of which the first is given; returns where the next begin. */
-    private int packKey(PagePacker packer, int first) {
+    private int packKey(LoadRun run, PagePacker packer, int first) {
       int record = run.order[first];
       int link = 0;
       int next = first + 1;
@@ -359,11 +369,13 @@ public final class IndexLoader {
     /** Completes the partition; called by the thread that filled it. */
     @Override
     public void close() {
-      if (run.count > 0) {
-        pack();
+      LoadRun run = filling;
+      if (run != null) {
+        pack(run);
+        filling = null;
+        spareRuns.add(run);
       }
       history.seal();
-      run.discard();
       closed = true;
     }
   }

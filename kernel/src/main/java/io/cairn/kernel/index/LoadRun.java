@@ -16,7 +16,9 @@ import java.util.Arrays;
  */
 final class LoadRun {
 
-  static final int RECORDS_MAX = 1 << 18;
+  /** About 5 MB of arrays. What a start has touched of the heap stays resident. */
+  static final int RECORDS_MAX = 1 << 16;
+
   private static final int KEY_BYTES_MAX = 32 << 20;
   private static final int INSERTION_SORT_MAX = 48;
   private static final int DIGIT = Long.BYTES;
@@ -75,23 +77,6 @@ final class LoadRun {
   void clear() {
     count = 0;
     keyBytes = 0;
-  }
-
-  /** Releases all memory, after the last use of the run. */
-  void discard() {
-    clear();
-    keys = new byte[0];
-    at = new int[0];
-    length = new int[0];
-    create = new long[0];
-    mod = new long[0];
-    version = new long[0];
-    sub = new int[0];
-    lease = new long[0];
-    order = new int[0];
-    digits = new long[0];
-    otherDigits = new long[0];
-    otherOrder = new int[0];
   }
 
   private void grow() {
