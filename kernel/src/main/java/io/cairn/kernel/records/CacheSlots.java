@@ -14,12 +14,20 @@ import java.lang.invoke.VarHandle;
  * offset in it (24 bits). 0 means empty. Entries are never removed: one that points to a dropped
  * chunk is skipped, and overwritten when a new entry needs its place. One writer at a time; readers
  * read words.
+ *
+ * <p>Eight consecutive revisions have their homes in one line of the processor's cache, and probing
+ * goes from line to line. So a run of records, as a flush inserts it and a range looks for it,
+ * waits for memory once per eight records.
  */
 final class CacheSlots {
 
   static final int CHUNK_MASK = 0xff_ffff;
   static final int OFFSET_MAX = 0xff_ffff;
 
+  private static final int LINE_BITS = 3;
+  private static final int LINE_WORDS = 1 << LINE_BITS;
+  private static final int IN_LINE = LINE_WORDS - 1;
+  private static final long CLEARED_BYTES = 1 << 20;
   private static final long MARK = 1L << 63;
   private static final long HASH_BITS = 0xffffL << 48;
   private static final VarHandle WORD = JAVA_LONG.varHandle();
@@ -32,7 +40,7 @@ final class CacheSlots {
 
   /** An empty table; {@code count} is a power of two. */
   CacheSlots(Arena arena, int count) {
-    this.words = arena.allocate((long) count * Long.BYTES, Long.BYTES);
+    this.words = arena.allocate((long) count * Long.BYTES, LINE_WORDS * Long.BYTES);
     this.mask = count - 1;
   }
 
@@ -50,17 +58,21 @@ final class CacheSlots {
   }
 
   static long hash(long main, int sub) {
-    long h = main * 0x9e37_79b9_7f4a_7c15L + sub * 0xc2b2_ae3d_27d4_eb4fL;
+    long h = (main >>> LINE_BITS) * 0x9e37_79b9_7f4a_7c15L + sub * 0xc2b2_ae3d_27d4_eb4fL;
     h = (h ^ (h >>> 32)) * 0xd6e8_feb8_6659_fd93L;
-    return h ^ (h >>> 32);
+    h ^= h >>> 32;
+    // Rotated, so that every eighth revision alone does not crowd one word of all lines.
+    return (h & ~IN_LINE) | ((h + main) & IN_LINE);
   }
 
   int home(long hash) {
     return (int) hash & mask;
   }
 
+  /** The same word of the next line; after the last line, the next word of the first. */
   int next(int i) {
-    return (i + 1) & mask;
+    int next = i + LINE_WORDS;
+    return next <= mask ? next : (next + 1) & IN_LINE;
   }
 
   /** Reads an entry; what was written before it was set is visible afterwards. */
@@ -100,7 +112,10 @@ final class CacheSlots {
   }
 
   void clear() {
-    words.fill((byte) 0);
+    // In pieces: a garbage collection cannot begin during a fill, and all threads wait for it.
+    for (long at = 0; at < words.byteSize(); at += CLEARED_BYTES) {
+      words.asSlice(at, Math.min(CLEARED_BYTES, words.byteSize() - at)).fill((byte) 0);
+    }
     used = 0;
   }
 }
