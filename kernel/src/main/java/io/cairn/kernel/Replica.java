@@ -19,6 +19,7 @@ import io.cairn.kernel.records.ValueCache;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.snapshot.StateTransfers;
 import io.cairn.kernel.state.AppliedCompaction;
+import io.cairn.kernel.state.CachePreload;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.ReadLanes;
 import io.cairn.kernel.state.RevisionPins;
@@ -92,7 +93,7 @@ final class Replica implements AutoCloseable {
                 index,
                 registries,
                 options.recoverOnLanes() ? readLanes.all() : List.of())
-            .run();
+            .run(new CachePreload(parts.engine(), cache));
     this.recoveredFloor = recovered.compactRevision();
 
     RecentLog recent = new RecentLog(recovered.revision(), options.memory().recentBytes());

@@ -67,8 +67,8 @@ final class HistoryPart {
         }
         Bytes content = RECORDS.open(key, cursor.value());
         bytes += content.length();
-        witness.accept(key, content);
         add(revisionOf(key), KeyValueFormat.decode(content));
+        witness.accept(key, content);
       }
     }
     next = until;

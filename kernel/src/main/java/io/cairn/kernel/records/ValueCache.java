@@ -294,6 +294,11 @@ public final class ValueCache implements AutoCloseable {
     return (int) INT.get(chunk.data, at + AT_LENGTH);
   }
 
+  /** The most that {@link #bytes} can be. */
+  public long budgetBytes() {
+    return budgetBytes;
+  }
+
   /** The bytes held, on the heap and outside. */
   public synchronized long bytes() {
     return chunkBytesHeld + slots.bytes();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.kernel.records.RevisionKey;
@@ -18,20 +19,39 @@ import org.junit.jupiter.api.Test;
 final class StoredRecordsTest {
   private static final Bytes FIRST = RevisionKey.encode(2, 0, false);
 
+  /** Its first record is in the engine only, because the store is larger than the cache. */
   private static KernelWorld worldWithOneRecordInItsEngine() {
+    return restarted(1_200_000);
+  }
+
+  private static KernelWorld restarted(int fillerBytes) {
     KernelWorld world = new KernelWorld();
-    world.done(
-        world
-            .kernel()
-            .kv()
-            .put(Caller.LOCAL, PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value"))));
+    put(world, "key", Bytes.utf8("value"));
+    put(world, "filler", Bytes.of(new byte[fillerBytes]));
     world.time.passMillis(200);
     world.crash(world.engine().commits());
     return world;
   }
 
+  private static void put(KernelWorld world, String key, Bytes value) {
+    world.done(world.kernel().kv().put(Caller.LOCAL, PutRequest.of(Bytes.utf8(key), value)));
+  }
+
   private static void read(KernelWorld world) {
     world.done(world.kernel().kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL)));
+  }
+
+  @Test
+  void storeThatFitsIntoTheCacheIsReadFromMemoryAfterARestart() {
+    try (KernelWorld world = restarted(100)) {
+      world.engine().commit(List.of(new Mutation.Delete(Tables.REVISIONS, FIRST)));
+
+      var answer = world.kernel().kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL));
+
+      assertThat(answer.toCompletableFuture())
+          .as("answered without a read lane")
+          .isCompletedWithValueMatching(result -> result.kvs().size() == 2);
+    }
   }
 
   @Test

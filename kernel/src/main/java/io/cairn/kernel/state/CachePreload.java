@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.state;
+
+import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.records.ValueCache;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.store.Bytes;
+import java.util.function.BiConsumer;
+
+/**
+ * Keeps the records that recovery reads in the value cache, so that a restarted member serves its
+ * first reads from memory.
+ *
+ * <p>Only for a store that fits into the cache. Recovery does not know which records are current,
+ * so a larger store would fill the cache with any part of its history.
+ */
+@ThreadSafe
+public final class CachePreload implements BiConsumer<Bytes, Bytes> {
+  private final ValueCache cache;
+
+  // Cleared by the first lane of the recovery that finds the cache full; the others may add a few
+  // more records.
+  private volatile boolean isLoading;
+
+  /** Fills {@code cache}, which is empty, with the records of {@code engine} if they fit. */
+  public CachePreload(StorageEngine engine, ValueCache cache) {
+    this.cache = cache;
+    this.isLoading = engine.size().inUseBytes() <= cache.budgetBytes();
+  }
+
+  /** Takes a record of {@link Tables#REVISIONS}. */
+  @Override
+  public void accept(Bytes key, Bytes record) {
+    if (!isLoading || key.length() != RevisionKey.length(false)) {
+      return; // Tombstones are never looked up.
+    }
+    RevisionKey revision = RevisionKey.parse(key);
+    cache.insert(revision.main(), revision.sub(), record);
+    if (cache.isFull()) {
+      isLoading = false; // The engine has compressed its records.
+    }
+  }
+}
