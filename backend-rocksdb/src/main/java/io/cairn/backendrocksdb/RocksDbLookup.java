@@ -26,8 +26,8 @@ final class RocksDbLookup {
   /** For fewer keys an iterator does not pay. */
   private static final int KEYS_TO_WALK_MIN = 4;
 
-  /** A step costs a tenth of jumping to a key. */
-  private static final int STEPS_MAX = 8;
+  /** About the records of a block, and the steps that cost as much as jumping to a key. */
+  private static final int STEPS_MAX = 24;
 
   private static final int JUMPS_IN_A_ROW_MAX = 3;
 
