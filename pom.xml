@@ -594,6 +594,8 @@
             </goals>
             <configuration>
               <version>[25,26)</version>
+              <!-- Also if Maven runs on it: without a toolchain, plugins start the "java" of PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
