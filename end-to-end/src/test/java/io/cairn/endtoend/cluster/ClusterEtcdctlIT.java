@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** etcdctl 3.4, unmodified, looks after a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClusterEtcdctlIT {
-  private static final Pattern ADDED = Pattern.compile("Member ([0-9a-f]+) added to cluster");
+  /** The id is padded to 16 characters with spaces. */
+  private static final Pattern ADDED = Pattern.compile("Member +([0-9a-f]+) added to cluster");
+
 
   private Cluster cluster;
   private Etcdctl all;
