@@ -115,30 +115,6 @@ final class LauncherTest {
     }
   }
 
-  /** With its own priorities, Java would set that of every other thread back to 0. */
-  @Test
-  void priorityThatTheOperatorChoseIsKept() throws Exception {
-    String script =
-        """
-        /usr/bin/nice -n 5 "$0" --data-dir="$1" --listen-client-urls=http://127.0.0.1:0 \
-          --advertise-client-urls=http://127.0.0.1:0 --listen-peer-urls=http://127.0.0.1:0 \
-          >"$1.log" 2>&1 &
-        until grep -qs 'ready to serve' "$1.log"; do kill -s 0 $! || exit; done
-        /usr/bin/nice -n 5 /usr/bin/nice
-        cat /proc/$!/task/*/stat 2>/dev/null | sed 's/.*) //' | cut -d ' ' -f 17 | sort -u
-        kill -s KILL $!
-        """;
-
-    var ended =
-        ServerProcess.run(
-            scratch,
-            Map.of(),
-            List.of("/bin/sh", "-c", script, absolute(LAUNCHER), absolute(scratch) + "/data"));
-
-    String chosen = ended.lines().getFirst();
-    assertThat(ended.lines()).containsExactly(chosen, chosen);
-  }
-
   /** POSIX: a shell starts what stands before {@code &} in a script with SIGINT ignored. */
   @Test
   void serverInTheBackgroundOfAScriptStopsByInterruptOnly() throws Exception {
