@@ -22,7 +22,6 @@ final class ClusterEtcdctlIT {
   /** The id is padded to 16 characters with spaces. */
   private static final Pattern ADDED = Pattern.compile("Member +([0-9a-f]+) added to cluster");
 
-
   private Cluster cluster;
   private Etcdctl all;
 
