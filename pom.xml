@@ -66,6 +66,8 @@
     <!-- -DskipTests skips everything; -DskipUnitTests leaves the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- A toolchain also if Maven runs on JDK 25: without one, plugins start the "java" of PATH. -->
+    <toolchain.useJdk>Never</toolchain.useJdk>
     <!-- Modules that are only for this build set it to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
 
@@ -594,8 +596,7 @@
             </goals>
             <configuration>
               <version>[25,26)</version>
-              <!-- Also if Maven runs on it: without a toolchain, plugins start the "java" of PATH. -->
-              <useJdk>Never</useJdk>
+              <useJdk>${toolchain.useJdk}</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -682,6 +683,8 @@
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <maven.test.skip>true</maven.test.skip>
+        <!-- A toolchain would make the compiler fork. -->
+        <toolchain.useJdk>IfMatch</toolchain.useJdk>
       </properties>
       <build>
         <pluginManagement>
