@@ -204,5 +204,18 @@ public final class Client implements AutoCloseable {
       toClose.pop().run();
     }
     var _ = delete(Requests.deleteOf(prefix));
+    awaitOtherMembers();
+  }
+
+  /**
+   * Waits until every member has applied the writes of this test. A watcher without a start
+   * revision begins where its member is, so the next test could otherwise get their events.
+   */
+  private void awaitOtherMembers() {
+    Client member = this;
+    for (int i = 1; i < members(); i++) {
+      member = member.elsewhere();
+      var _ = member.revision(); // A linearizable read.
+    }
   }
 }
