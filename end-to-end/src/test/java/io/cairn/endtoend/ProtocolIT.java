@@ -73,9 +73,11 @@ public final class ProtocolIT {
     Files.writeString(REPORTS.resolve(name + ".json"), report.toJson());
   }
 
-  /** Fails with the whole report unless it is without fault. */
+  /** Fails with the verdict and the failures; the whole report would bury them in a build's log. */
   public static void assertConformant(Report report) {
-    assertThat(report.conformant()).as(report.toText()).isTrue();
+    assertThat(report.conformant())
+        .as("%s%n%s%n%s", report.verdict(), report.resultsWith(Outcome.FAILED), report.strays())
+        .isTrue();
     assertThat(report.results())
         .filteredOn(result -> result.outcome() == Outcome.PASSED)
         .hasSizeGreaterThan(140);
