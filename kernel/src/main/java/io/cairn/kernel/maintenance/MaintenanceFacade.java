@@ -16,7 +16,6 @@ import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageSize;
@@ -138,8 +137,10 @@ public final class MaintenanceFacade implements MaintenanceService {
       answer.completeExceptionally(StoreFutures.unwrapped(e));
       return;
     }
-    ConsensusStatus consensus = context.consensus().status();
     State state = context.statePublisher().state();
+    // The status of consensus may be older than the state, but an applied entry is committed.
+    long committedIndex =
+        Math.max(context.consensus().status().committedIndex(), state.appliedIndex());
     answer.complete(
         new Status(
             memberStatus.header(state.revision()),
@@ -147,7 +148,7 @@ public final class MaintenanceFacade implements MaintenanceService {
             size.inUseBytes(),
             context.options().effectiveQuotaBytes(),
             memberStatus.leadership().leader(),
-            consensus.committedIndex(),
+            committedIndex,
             state.appliedIndex(),
             memberStatus.isLearner(),
             parts.members().membership().downgradeTarget(),
