@@ -6,11 +6,13 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.environment.FileDisk;
+import io.cairn.environment.SystemMemory;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.EngineFolders;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.state.Tables;
 import io.cairn.networkgrpc.GrpcPeerNetwork;
 import io.cairn.spi.consensus.Consensus;
@@ -106,7 +108,18 @@ final class KernelOpening {
               new Kernel.Parts(
                   engine, engines, replication, network, access.control(), access.authenticator()),
               new Kernel.Environment(
-                  lanes, time, rng, log, Probe.NONE, tracer, config.limits().warnings()));
+                  lanes,
+                  time,
+                  rng,
+                  log,
+                  Probe.NONE,
+                  tracer,
+                  config.limits().warnings(),
+                  time,
+                  // A budget that the operator has set is for the whole process.
+                  config.memoryBytes() == 0
+                      ? borrowed -> MemoryPlan.spareBytes(SystemMemory.read(), borrowed)
+                      : SpareMemory.NONE));
     } catch (RuntimeException e) {
       engine.close();
       throw e;

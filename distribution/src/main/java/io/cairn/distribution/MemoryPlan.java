@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.environment.SystemMemory;
 import io.cairn.kernel.options.KernelOptions;
 
 /**
@@ -80,6 +81,16 @@ record MemoryPlan(
         plan.waitingBytes,
         plan.waitingProposals,
         largestHeapBytes / 3);
+  }
+
+  /**
+   * What a member without a configured budget may borrow for its secondary cache, {@code
+   * borrowedBytes} included: a quarter of the system's memory, as far as another quarter stays
+   * available to other processes and to the rest of this one.
+   */
+  static long spareBytes(SystemMemory system, long borrowedBytes) {
+    long quarter = system.totalBytes() / 4;
+    return Math.clamp(borrowedBytes + system.availableBytes() - quarter, 0, quarter);
   }
 
   /**

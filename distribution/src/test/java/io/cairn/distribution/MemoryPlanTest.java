@@ -3,10 +3,20 @@ package io.cairn.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.environment.SystemMemory;
 import org.junit.jupiter.api.Test;
 
 final class MemoryPlanTest {
   private static final long MIB = 1 << 20;
+
+  @Test
+  void quarterOfTheMemoryIsSpareWhileAnotherStaysAvailable() {
+    assertThat(MemoryPlan.spareBytes(new SystemMemory(4000, 3500), 0)).isEqualTo(1000);
+    assertThat(MemoryPlan.spareBytes(new SystemMemory(4000, 1100), 600)).isEqualTo(700);
+    assertThat(MemoryPlan.spareBytes(new SystemMemory(4000, 800), 600)).isEqualTo(400);
+    assertThat(MemoryPlan.spareBytes(new SystemMemory(4000, 100), 600)).isZero();
+    assertThat(MemoryPlan.spareBytes(new SystemMemory(0, 0), 600)).isZero();
+  }
 
   @Test
   void inALargerHeapNoMoreIsUsedThanTheBudgetGives() {

@@ -19,6 +19,7 @@ import io.cairn.kernel.maintenance.HistoryComparison;
 import io.cairn.kernel.maintenance.MaintenanceFacade;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
@@ -75,6 +76,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * What surrounds a kernel.
    *
    * @param leaseTime the clock by which leases expire; tests move it by themselves
+   * @param spareMemory the limit of the secondary cache
    */
   public record Environment(
       Scheduler scheduler,
@@ -84,8 +86,22 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       Probe probe,
       RequestTracer tracer,
       KernelOptions.Warnings warnings,
-      TimeSource leaseTime) {
-    /** With leases that expire by the clock of everything else. */
+      TimeSource leaseTime,
+      SpareMemory spareMemory) {
+    /** Without spare memory. */
+    public Environment(
+        Scheduler scheduler,
+        TimeSource time,
+        Rng rng,
+        EventLog log,
+        Probe probe,
+        RequestTracer tracer,
+        KernelOptions.Warnings warnings,
+        TimeSource leaseTime) {
+      this(scheduler, time, rng, log, probe, tracer, warnings, leaseTime, SpareMemory.NONE);
+    }
+
+    /** As above, with leases that expire by the clock of everything else. */
     public Environment(
         Scheduler scheduler,
         TimeSource time,

@@ -120,6 +120,9 @@ record KernelMetrics(
         .add(size.inUseBytes());
     sink.gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.")
         .add(options.effectiveQuotaBytes());
+    MetricSink.Values caches = sink.gauge("cairn_cache_bytes", "The memory of cached records.");
+    caches.add(replica.cache.bytes(), "cache", "value");
+    caches.add(replica.secondaryCache.bytes(), "cache", "secondary");
     State state;
     try (StateView view = StateView.pin(replica.statePublisher)) {
       state = view.state();

@@ -15,6 +15,7 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.ProposalTraces;
 import io.cairn.kernel.records.RecentLog;
+import io.cairn.kernel.records.SecondaryCache;
 import io.cairn.kernel.records.ValueCache;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.snapshot.StateTransfers;
@@ -54,8 +55,9 @@ final class Replica implements AutoCloseable {
   final ReplicatedState machine;
   final Lane background;
   final ProposalTraces traces;
+  final ValueCache cache;
+  final SecondaryCache secondaryCache;
 
-  private final ValueCache cache;
   private final StoreRetirement retirement;
   private final long recoveredFloor;
 
@@ -114,7 +116,9 @@ final class Replica implements AutoCloseable {
     DamagedStorage whenDamaged =
         new DamagedStorage(
             options.memberId(), parts.consensus(), parts.network(), background, environment.log());
-    this.records = new StoredRecords(statePublisher, cache, whenDamaged);
+    this.secondaryCache =
+        new SecondaryCache(environment.spareMemory(), scheduler, background, environment.time());
+    this.records = new StoredRecords(statePublisher, cache, secondaryCache, whenDamaged);
     this.flush =
         new EngineFlusher(statePublisher, recent, cache, scheduler, options.flush(), whenDamaged);
     this.pins =
@@ -187,5 +191,6 @@ final class Replica implements AutoCloseable {
     retirement.close();
     statePublisher.state().store().close();
     cache.close();
+    secondaryCache.close();
   }
 }

@@ -244,9 +244,12 @@ final class ReadExecutor {
           return false;
         }
         bytes += record.length();
+        if (bytes > SHORT_BYTES && count > 1) {
+          return false;
+        }
         into[i] = record;
       }
-      return bytes <= SHORT_BYTES || count == 1;
+      return true;
     }
   }
 

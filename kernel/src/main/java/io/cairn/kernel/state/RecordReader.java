@@ -6,13 +6,13 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds stored key-values by revision: in the recent log, else the value cache, else the engine. A
+ * Finds stored key-values by revision: in the recent log, else the caches, else the engine. A
  * record never changes, so no view of the engine is needed; a record below the compact revision may
  * be missing. Tombstones are never looked up by revision, and are not found here.
  */
 @ThreadSafe
 public interface RecordReader {
-  /** The encoded key-value if it is in memory, else null. Never blocks. */
+  /** The encoded key-value if it is in memory, else null; may be a copy. Never blocks. */
   @Nullable Bytes tryRead(long main, int sub);
 
   /**
@@ -30,7 +30,7 @@ public interface RecordReader {
   }
 
   /**
-   * As {@link #read}, but keeps at most {@code bytesMax} of what it fetches from the engine.
+   * As {@link #read}, but keeps at most {@code bytesMax} of the records that it has to copy.
    *
    * @return false if the records have more, and {@code into} is incomplete
    */

@@ -3,6 +3,7 @@ package io.cairn.kernel.state;
 
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.records.SecondaryCache;
 import io.cairn.kernel.records.ValueCache;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageEngine;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of published revisions in the recent log, the cache and the engine.
+ * Finds the records of published revisions in the recent log, the caches and the engine.
  *
  * <p>It uses the recent log and engine of the newest state, also for reads of an older one. A
  * record is the same everywhere, and a record that the newest engine lacks is below the newest
@@ -35,28 +36,36 @@ public final class StoredRecords implements RecordReader {
   private final StatePublisher statePublisher;
   private final StorageEngine engine;
   private final ValueCache cache;
+  private final SecondaryCache secondary;
   private final Consumer<StorageException.Damaged> whenDamaged;
 
   /** Any thread that reads counts here; only the spacing matters. */
   private final AtomicInteger scans = new AtomicInteger();
 
   /**
-   * Reads the recent log first, then {@code cache}, then the engine.
+   * Reads the recent log first, then {@code cache}, then {@code secondary}, then the engine.
    *
    * @param whenDamaged receives damage that a read finds, before that read fails
    */
   public StoredRecords(
       StatePublisher statePublisher,
       ValueCache cache,
+      SecondaryCache secondary,
       Consumer<StorageException.Damaged> whenDamaged) {
     this.statePublisher = statePublisher;
     this.engine = new PublishedEngine(statePublisher);
     this.cache = cache;
+    this.secondary = secondary;
     this.whenDamaged = whenDamaged;
   }
 
   @Override
   public @Nullable Bytes tryRead(long main, int sub) {
+    Bytes onHeap = findOnHeap(main, sub);
+    return onHeap != null ? onHeap : secondary.find(main, sub);
+  }
+
+  private @Nullable Bytes findOnHeap(long main, int sub) {
     Bytes young = statePublisher.state().recent().find(main, sub);
     return young != null ? young : cache.find(main, sub);
   }
@@ -65,16 +74,26 @@ public final class StoredRecords implements RecordReader {
   public boolean readWithin(
       long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     List<Miss> misses = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      into[i] = tryRead(mains[i], subs[i]);
-      if (into[i] == null) {
-        misses.add(new Miss(mains[i], subs[i], i));
+    long bytesLeft = bytesMax;
+    for (int i = 0; i < count && bytesLeft >= 0; i++) {
+      Bytes record = findOnHeap(mains[i], subs[i]);
+      if (record == null) {
+        record = secondary.find(mains[i], subs[i]);
+        if (record == null) {
+          misses.add(new Miss(mains[i], subs[i], i));
+        } else {
+          bytesLeft -= record.length();
+        }
       }
+      into[i] = record;
     }
-    return misses.isEmpty() || fetch(misses, isWorthKeeping(misses.size(), count), bytesMax, into);
+    return bytesLeft >= 0 && (misses.isEmpty() || fetch(misses, count, bytesLeft, into));
   }
 
-  private boolean fetch(List<Miss> misses, boolean keep, long bytesMax, @Nullable Bytes[] into) {
+  /** Reads {@code misses}, which are among {@code count} records, from the engine. */
+  private boolean fetch(List<Miss> misses, int count, long bytesMax, @Nullable Bytes[] into) {
+    boolean isFull = cache.isFull();
+    boolean mayEvict = isFull && isWorthEvicting(misses.size(), count);
     // In key order, in which engines find them fastest.
     Collections.sort(misses);
     List<Bytes> keys = new ArrayList<>(misses.size());
@@ -90,8 +109,11 @@ public final class StoredRecords implements RecordReader {
               Miss miss = misses.get(position);
               Bytes record = FORMAT.open(keys.get(position), value);
               into[miss.position()] = record;
-              if (keep) {
+              if (!isFull || mayEvict) {
                 cache.insert(miss.main(), miss.sub(), record);
+              }
+              if (isFull) {
+                secondary.offer(miss.main(), miss.sub(), record, mayEvict);
               }
             }
           }
@@ -134,9 +156,8 @@ public final class StoredRecords implements RecordReader {
    * cost of the scan itself. So only some parts of a scan go into a full cache; records that are
    * read repeatedly get there after a few reads.
    */
-  private boolean isWorthKeeping(int misses, int count) {
+  private boolean isWorthEvicting(int misses, int count) {
     return misses < Math.max(SCAN_MISSES_MIN, count - count / 8)
-        || !cache.isFull()
         || Math.floorMod(scans.getAndIncrement(), SCANS_PER_KEPT) == 0;
   }
 

@@ -13,6 +13,7 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +38,8 @@ final class StoredRecordsTest {
     world.done(world.kernel().kv().put(Caller.LOCAL, PutRequest.of(Bytes.utf8(key), value)));
   }
 
-  private static void read(KernelWorld world) {
-    world.done(world.kernel().kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL)));
+  private static List<Bytes> read(KernelWorld world) {
+    return world.done(world.kernel().kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL))).kvs();
   }
 
   @Test
@@ -51,6 +52,28 @@ final class StoredRecordsTest {
       assertThat(answer.toCompletableFuture())
           .as("answered without a read lane")
           .isCompletedWithValueMatching(result -> result.kvs().size() == 2);
+    }
+  }
+
+  @Test
+  void storeLargerThanTheCacheIsReadFromSpareMemoryOnceReadsRepeat() {
+    try (KernelWorld world = new KernelWorld()) {
+      List<Mutation> removals = new ArrayList<>();
+      for (int i = 0; i < 400; i++) {
+        put(world, "key" + i, Bytes.of(new byte[20_000 + i]));
+        removals.add(new Mutation.Delete(Tables.REVISIONS, RevisionKey.encode(2 + i, 0, false)));
+      }
+      world.time.passMillis(200);
+      world.spareMemory(_ -> 1L << 30);
+      world.crash(world.engine().commits());
+      List<Bytes> stored = read(world);
+      for (int i = 0; i < 6; i++) {
+        assertThat(read(world)).isEqualTo(stored);
+      }
+
+      world.engine().commit(removals);
+
+      assertThat(read(world)).hasSize(400).isEqualTo(stored);
     }
   }
 

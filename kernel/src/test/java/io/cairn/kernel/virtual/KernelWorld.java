@@ -8,6 +8,7 @@ import io.cairn.kernel.Kernel;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
@@ -16,6 +17,7 @@ import io.cairn.spi.environment.Probe;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +59,7 @@ public final class KernelWorld implements AutoCloseable {
   private final KernelOptions options;
   private final Supplier<Guard> guards;
   private Probe probe = Probe.NONE;
+  private SpareMemory spareMemory = SpareMemory.NONE;
   private CrashingEngine engine = new CrashingEngine();
   private InlineConsensus consensus = new InlineConsensus(MEMBER, List.of());
   private VirtualTime.Life life = time.newLife();
@@ -118,6 +121,11 @@ public final class KernelWorld implements AutoCloseable {
     probe = next;
   }
 
+  /** Changes the spare memory from the next run on. */
+  public void spareMemory(SpareMemory next) {
+    spareMemory = next;
+  }
+
   /** Loses all but the first {@code kept} commits of the engine and starts again from the log. */
   public void crash(int kept) {
     CrashingEngine left = engine.crash(kept);
@@ -143,7 +151,16 @@ public final class KernelWorld implements AutoCloseable {
                 network,
                 guard.access(),
                 guard.authenticator()),
-            new Kernel.Environment(life, time, new SplitMixRng(7), log(), probe));
+            new Kernel.Environment(
+                life,
+                time,
+                new SplitMixRng(7),
+                log(),
+                probe,
+                RequestTracer.OFF,
+                KernelOptions.Warnings.NONE,
+                time,
+                spareMemory));
     var _ = opened.start();
     return opened;
   }

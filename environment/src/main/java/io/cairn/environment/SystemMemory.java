@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.environment;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The memory of the machine, or less if a control group limits this process, as containers and
+ * units of systemd do.
+ *
+ * @param totalBytes the smallest limit; 0 if the system does not report its memory
+ * @param availableBytes what can be used before any limit is reached; cached files count as
+ *     available, because the system drops them
+ */
+public record SystemMemory(long totalBytes, long availableBytes) {
+  private static final SystemMemory UNKNOWN = new SystemMemory(0, 0);
+
+  /** The files of a version of control groups. */
+  private record Layout(String mount, List<String> limits, String usage, String statPrefix) {}
+
+  private static final Layout VERSION_1 =
+      new Layout(
+          "sys/fs/cgroup/memory",
+          List.of("memory.limit_in_bytes"),
+          "memory.usage_in_bytes",
+          "total_");
+
+  private static final Layout VERSION_2 =
+      new Layout("sys/fs/cgroup", List.of("memory.max", "memory.high"), "memory.current", "");
+
+  /** Asks the system, which takes some small files to read. */
+  public static SystemMemory read() {
+    return read(Path.of("/"));
+  }
+
+  /** As above, with {@code proc} and {@code sys} in the folder {@code root}. */
+  static SystemMemory read(Path root) {
+    List<String> machine = lines(root.resolve("proc/meminfo"));
+    OptionalLong total = number(machine, "MemTotal:");
+    OptionalLong available = number(machine, "MemAvailable:");
+    if (total.isEmpty() || available.isEmpty()) {
+      return UNKNOWN;
+    }
+    SystemMemory memory = new SystemMemory(kibibytes(total), kibibytes(available));
+    for (String line : lines(root.resolve("proc/self/cgroup"))) {
+      String[] fields = line.split(":", 3); // number, controllers, path
+      if (fields.length == 3 && fields[1].isEmpty()) {
+        memory = memory.withinGroups(root, VERSION_2, fields[2]);
+      } else if (fields.length == 3 && List.of(fields[1].split(",", -1)).contains("memory")) {
+        memory = memory.withinGroups(root, VERSION_1, fields[2]);
+      }
+    }
+    return memory;
+  }
+
+  /**
+   * Applies the limits of a group and of all groups above it. A container may see its own group as
+   * the top one, and none of the others.
+   */
+  private SystemMemory withinGroups(Path root, Layout layout, String path) {
+    Path group = root.resolve(layout.mount());
+    SystemMemory memory = withinGroup(group, layout);
+    for (String name : path.split("/", -1)) {
+      if (!name.isEmpty()) {
+        try {
+          group = group.resolve(name);
+        } catch (InvalidPathException e) {
+          return UNKNOWN; // The group may have a limit that cannot be read.
+        }
+        memory = memory.withinGroup(group, layout);
+      }
+    }
+    return memory;
+  }
+
+  private SystemMemory withinGroup(Path group, Layout layout) {
+    long limit = Long.MAX_VALUE;
+    for (String file : layout.limits()) {
+      limit = Math.min(limit, number(lines(group.resolve(file)), "").orElse(Long.MAX_VALUE));
+    }
+    if (limit == Long.MAX_VALUE) {
+      return this;
+    }
+    List<String> stat = lines(group.resolve("memory.stat"));
+    long used = number(lines(group.resolve(layout.usage())), "").orElse(limit);
+    for (String cachedFiles : List.of("active_file ", "inactive_file ")) {
+      used -= Math.min(used, number(stat, layout.statPrefix() + cachedFiles).orElse(0));
+    }
+    return new SystemMemory(
+        Math.min(totalBytes, limit), Math.clamp(limit - used, 0, availableBytes));
+  }
+
+  private static long kibibytes(OptionalLong number) {
+    return Math.min(number.orElseThrow(), Long.MAX_VALUE >> 10) << 10;
+  }
+
+  /** The number behind {@code label} in the first line that has one; "max" is none. */
+  private static OptionalLong number(List<String> lines, String label) {
+    for (String line : lines) {
+      if (line.startsWith(label)) {
+        String word = line.substring(label.length()).strip().split(" ", 2)[0];
+        // Version 1 writes a number of 19 digits for no limit.
+        if (word.matches("[0-9]{1,18}")) {
+          return OptionalLong.of(Long.parseLong(word));
+        }
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  private static List<String> lines(Path file) {
+    try {
+      return Files.isReadable(file)
+          ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList()
+          : List.of();
+    } catch (IOException e) {
+      return List.of(); // As for a file that this system does not have.
+    }
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.records;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether records that came from the engine are worth more memory. They are if the same
+ * records keep coming; a scan that reads each record once should take none.
+ *
+ * <p>A sample of the records is remembered, about one in 256 KiB, chosen by revision so that a
+ * record is in the sample either always or never. Each one that comes again earns credit for
+ * sixteen times as many bytes, and admitted records use it up. So all records are admitted once a
+ * sixteenth of them are repeats.
+ */
+@ThreadSafe
+final class CacheAdmission {
+  private static final int SAMPLE_BYTES = 256 << 10;
+  private static final long REPEAT_CREDIT_BYTES = 16L * SAMPLE_BYTES;
+  private static final long CREDIT_BYTES_MAX = 8 * REPEAT_CREDIT_BYTES;
+
+  /** Samples of 8 GiB of records. */
+  private static final int SAMPLES_BITS = 15;
+
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+  private final TimeSource time;
+  private final long windowSeconds;
+  private final AtomicLong creditBytes = new AtomicLong();
+
+  // Guarded by this; created on first use. A word has a fingerprint, and the second of the read.
+  private long @Nullable [] samples;
+
+  /** A record counts as a repeat if it comes again within {@code windowNanos}. */
+  CacheAdmission(TimeSource time, long windowNanos) {
+    this.time = time;
+    this.windowSeconds = windowNanos / NANOS_PER_SECOND;
+  }
+
+  /** Notes that a record has come from the engine, and returns whether to keep it. */
+  boolean admits(long main, int sub, int length) {
+    long hash = mix(mix(main) + sub);
+    if ((hash & (SAMPLE_BYTES - 1)) < length && isRepeat(hash)) {
+      creditBytes.updateAndGet(credit -> Math.min(CREDIT_BYTES_MAX, credit + REPEAT_CREDIT_BYTES));
+    }
+    return creditBytes.get() > 0 && creditBytes.getAndAdd(-length) > 0;
+  }
+
+  private synchronized boolean isRepeat(long hash) {
+    if (samples == null) {
+      samples = new long[1 << SAMPLES_BITS];
+    }
+    int slot = (int) (hash >>> (Long.SIZE - SAMPLES_BITS));
+    int fingerprint = (int) (hash / SAMPLE_BYTES) | 1;
+    int second = (int) Math.floorDiv(time.nanos(), NANOS_PER_SECOND);
+    long before = samples[slot];
+    samples[slot] = (long) fingerprint << Integer.SIZE | Integer.toUnsignedLong(second);
+    return (int) (before >>> Integer.SIZE) == fingerprint && second - (int) before <= windowSeconds;
+  }
+
+  private static long mix(long value) {
+    long h = value * 0x9e37_79b9_7f4a_7c15L;
+    h = (h ^ (h >>> 32)) * 0xd6e8_feb8_6659_fd93L;
+    return h ^ (h >>> 32);
+  }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.records;
+
+import io.cairn.spi.store.Bytes;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * One MiB outside the heap that holds records of a {@link CacheShard}, one behind the other. A
+ * record has its main revision (8 bytes), its sub revision (4), its length and a bit that says
+ * whether it was read (4), then its bytes, padded to a multiple of eight.
+ *
+ * <p><b>Threads.</b> Used under the lock of its shard.
+ */
+final class CacheSegment implements AutoCloseable {
+  static final int BYTES = 1 << 20;
+
+  private static final int ALIGNMENT_BITS = 3;
+  private static final int OFFSET_BITS = 17;
+  private static final int AT_SUB = 8;
+  private static final int AT_LENGTH = 12;
+  private static final int HEADER = 16;
+  private static final int WAS_READ = 1 << 30;
+
+  private final Arena arena = Arena.ofShared();
+  private final ByteBuffer bytes =
+      arena.allocate(BYTES, Long.BYTES).asByteBuffer().order(ByteOrder.nativeOrder());
+
+  private int number;
+  private int used;
+  private long writtenNanos;
+
+  /** The room that a record of {@code length} takes. */
+  static int sizeOf(int length) {
+    return (HEADER + length + Long.BYTES - 1) & -Long.BYTES;
+  }
+
+  /** The number of the segment that a place is in. */
+  static int numberOf(int place) {
+    return place >>> OFFSET_BITS;
+  }
+
+  /** The offset of a place in its segment. */
+  static int offsetOf(int place) {
+    return (place & ((1 << OFFSET_BITS) - 1)) << ALIGNMENT_BITS;
+  }
+
+  /** The place of the record at an offset: 32 bits that are unique in the shard, and not 0. */
+  int place(int at) {
+    return number << OFFSET_BITS | at >>> ALIGNMENT_BITS;
+  }
+
+  int number() {
+    return number;
+  }
+
+  /** Gives an empty segment its number in a shard, from 1 to 32,767. */
+  void assign(int number) {
+    this.number = number;
+  }
+
+  /** The offset behind the last record. */
+  int used() {
+    return used;
+  }
+
+  boolean hasRoom(int size) {
+    return used + size <= BYTES;
+  }
+
+  /** When the last record was written. */
+  long writtenNanos() {
+    return writtenNanos;
+  }
+
+  /** Makes all room free. The records stay readable until they are overwritten. */
+  void rewind() {
+    used = 0;
+  }
+
+  boolean holds(int at, long main, int sub) {
+    return bytes.getLong(at) == main && bytes.getInt(at + AT_SUB) == sub;
+  }
+
+  int hashAt(int at) {
+    return (int) CacheSlots.hash(bytes.getLong(at), bytes.getInt(at + AT_SUB));
+  }
+
+  int sizeAt(int at) {
+    return sizeOf(lengthAt(at));
+  }
+
+  boolean wasRead(int at) {
+    return (bytes.getInt(at + AT_LENGTH) & WAS_READ) != 0;
+  }
+
+  /** A copy of the record, which is marked as read. Readers that race write the same mark. */
+  Bytes read(int at) {
+    int length = lengthAt(at);
+    if (!wasRead(at)) {
+      bytes.putInt(at + AT_LENGTH, length | WAS_READ);
+    }
+    byte[] record = new byte[length];
+    bytes.get(at + HEADER, record);
+    return Bytes.of(record);
+  }
+
+  /** Appends a record, and returns its place. */
+  int append(long main, int sub, Bytes record, long nowNanos) {
+    int at = reserve(sizeOf(record.length()), nowNanos);
+    bytes.putLong(at, main);
+    bytes.putInt(at + AT_SUB, sub);
+    bytes.putInt(at + AT_LENGTH, record.length());
+    bytes.put(at + HEADER, record.array(), record.offset(), record.length());
+    return place(at);
+  }
+
+  /** Appends a record of {@code source}, which may be this segment, as one that was not read. */
+  int append(CacheSegment source, int from, long nowNanos) {
+    int length = source.lengthAt(from);
+    int at = reserve(sizeOf(length), nowNanos);
+    bytes.put(at, source.bytes, from, HEADER + length);
+    bytes.putInt(at + AT_LENGTH, length);
+    return place(at);
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+  }
+
+  private int reserve(int size, long nowNanos) {
+    int at = used;
+    used += size;
+    writtenNanos = nowNanos;
+    return at;
+  }
+
+  private int lengthAt(int at) {
+    return bytes.getInt(at + AT_LENGTH) & ~WAS_READ;
+  }
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.records;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.concurrent.locks.StampedLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part of the {@link SecondaryCache}: a queue of segments, and a table of their records.
+ *
+ * <p>Records are appended to the newest segment. To make room, and when it has grown old, the
+ * oldest segment is swept: the records that were read since they were written move to the end of
+ * the queue, and the others are evicted.
+ *
+ * <p><b>Threads.</b> Readers copy a record under the read lock, so no memory is in use when it is
+ * overwritten or freed. They never wait: a reader that meets a writer misses.
+ */
+@ThreadSafe
+final class CacheShard implements AutoCloseable {
+  private final StampedLock lock = new StampedLock();
+  private final SegmentSupply supply;
+  private final long idleNanos;
+
+  // Guarded by the lock, like the fields below. The oldest segment is first.
+  private final ArrayDeque<CacheSegment> queue = new ArrayDeque<>();
+  private final BitSet numbersInUse = new BitSet();
+  private @Nullable CacheSegment[] byNumber = {};
+
+  /** Null while there is no segment. */
+  private @Nullable ShardTable table;
+
+  private long limitBytes;
+
+  /** The time of the last call of {@link #tidy}, which is precise enough for ages of minutes. */
+  private long nowNanos;
+
+  // Written under the lock, read without it.
+  private volatile long bytes;
+
+  /**
+   * An empty shard, which takes no record until {@link #tidy} has set a limit.
+   *
+   * @param idleNanos the age at which a segment is swept
+   */
+  CacheShard(SegmentSupply supply, long idleNanos) {
+    this.supply = supply;
+    this.idleNanos = idleNanos;
+  }
+
+  /** The memory of segments and table. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** A copy of the record; null if it is not here, or if the shard is being changed. */
+  @Nullable Bytes find(long main, int sub) {
+    long stamp = bytes == 0 ? 0 : lock.tryReadLock();
+    if (stamp == 0) {
+      return null;
+    }
+    try {
+      int place = placeOf(main, sub);
+      return place == 0 ? null : segmentOf(place).read(CacheSegment.offsetOf(place));
+    } finally {
+      lock.unlockRead(stamp);
+    }
+  }
+
+  /**
+   * Copies a record into the shard if there is room for it.
+   *
+   * @param mayEvict whether one segment may be swept to make room
+   */
+  void insert(long main, int sub, Bytes record, boolean mayEvict) {
+    long stamp = lock.writeLock();
+    try {
+      if (placeOf(main, sub) == 0 && makeRoom(CacheSegment.sizeOf(record.length()), mayEvict)) {
+        int place = queue.getLast().append(main, sub, record, nowNanos);
+        table().add((int) CacheSlots.hash(main, sub), place);
+      }
+    } finally {
+      lock.unlockWrite(stamp);
+    }
+  }
+
+  /**
+   * Sets the limit, and sweeps the oldest segment if the shard exceeds it or that segment is old.
+   *
+   * @return whether it has swept, so that another call may have more to do
+   */
+  boolean tidy(long limitBytes, long nowNanos) {
+    long stamp = lock.writeLock();
+    try {
+      this.limitBytes = limitBytes;
+      this.nowNanos = nowNanos;
+      boolean isOver = bytes > limitBytes;
+      CacheSegment oldest = queue.peekFirst();
+      if (oldest == null || (!isOver && !isOld(oldest))) {
+        return false;
+      }
+      if (!sweep(queue.removeFirst(), !isOver)) {
+        free(oldest);
+      }
+      return true;
+    } finally {
+      lock.unlockWrite(stamp);
+    }
+  }
+
+  @Override
+  public void close() {
+    long stamp = lock.writeLock();
+    try {
+      limitBytes = 0;
+      while (!queue.isEmpty()) {
+        free(queue.removeFirst());
+      }
+    } finally {
+      lock.unlockWrite(stamp);
+    }
+  }
+
+  /** The place of a record; 0 if it is not here. */
+  private int placeOf(long main, int sub) {
+    ShardTable slots = table;
+    if (slots == null) {
+      return 0;
+    }
+    int hash = (int) CacheSlots.hash(main, sub);
+    int slot = slots.home(hash);
+    for (long entry = slots.get(slot); entry != 0; entry = slots.get(slot)) {
+      int place = ShardTable.place(entry);
+      if (ShardTable.hash(entry) == hash
+          && segmentOf(place).holds(CacheSegment.offsetOf(place), main, sub)) {
+        return place;
+      }
+      slot = slots.next(slot);
+    }
+    return 0;
+  }
+
+  private boolean makeRoom(int size, boolean mayEvict) {
+    if (hasRoom(size)) {
+      return true;
+    }
+    ShardTable old = table;
+    int slots = old == null ? ShardTable.SLOTS_MIN : old.slots() * (old.isCrowded() ? 2 : 1);
+    int segments = queue.size() + (newestHasRoom(size) ? 0 : 1);
+    if (bytesOf(segments, slots) <= limitBytes) {
+      return grow(segments, slots);
+    }
+    if (mayEvict && !queue.isEmpty()) {
+      CacheSegment oldest = queue.removeFirst();
+      if (!sweep(oldest, true)) {
+        queue.addLast(oldest);
+      }
+    }
+    return hasRoom(size);
+  }
+
+  private boolean hasRoom(int size) {
+    return newestHasRoom(size) && !table().isCrowded();
+  }
+
+  private boolean newestHasRoom(int size) {
+    return !queue.isEmpty() && queue.getLast().hasRoom(size);
+  }
+
+  /** Grows to these numbers of segments and slots; false if no segment is ready. */
+  private boolean grow(int segments, int slots) {
+    if (segments > queue.size()) {
+      CacheSegment segment = supply.poll();
+      if (segment == null) {
+        return false;
+      }
+      add(segment);
+    }
+    ShardTable old = table;
+    if (old == null) {
+      table = new ShardTable(slots);
+    } else if (old.slots() < slots) {
+      table = old.resize(slots);
+    }
+    bytes = bytesOf(segments, slots);
+    return true;
+  }
+
+  private void add(CacheSegment segment) {
+    int number = numbersInUse.nextClearBit(1);
+    segment.assign(number);
+    if (number >= byNumber.length) {
+      byNumber = Arrays.copyOf(byNumber, 2 * number);
+    }
+    numbersInUse.set(number);
+    byNumber[number] = segment;
+    queue.addLast(segment);
+  }
+
+  /**
+   * Empties a segment that has left the queue. Records that are kept go to the newest segment; if
+   * that is full or about to be swept itself, the swept one becomes the newest, and they move
+   * towards its start.
+   *
+   * @return whether the segment is in the queue again
+   */
+  private boolean sweep(CacheSegment swept, boolean keepsRead) {
+    ShardTable slots = table();
+    boolean isQueued = false;
+    int end = swept.used();
+    swept.rewind();
+    for (int at = 0; at < end; ) {
+      int size = swept.sizeAt(at);
+      int hash = swept.hashAt(at);
+      if (keepsRead && swept.wasRead(at)) {
+        if (!newestHasRoom(size) || isOld(queue.getLast())) {
+          queue.addLast(swept);
+          isQueued = true;
+        }
+        slots.move(hash, swept.place(at), queue.getLast().append(swept, at, nowNanos));
+      } else {
+        slots.remove(hash, swept.place(at));
+      }
+      at += size;
+    }
+    return isQueued;
+  }
+
+  /** Frees a segment that has left the queue, and the part of the table that is not needed. */
+  private void free(CacheSegment segment) {
+    segment.close();
+    byNumber[segment.number()] = null;
+    numbersInUse.clear(segment.number());
+    ShardTable old = table();
+    if (queue.isEmpty()) {
+      old.close();
+      table = null;
+      bytes = 0;
+      return;
+    }
+    if (old.isSparse()) {
+      table = old.resize(old.slots() / 2);
+    }
+    bytes = bytesOf(queue.size(), table().slots());
+  }
+
+  private boolean isOld(CacheSegment segment) {
+    return nowNanos - segment.writtenNanos() >= idleNanos;
+  }
+
+  private static long bytesOf(int segments, int slots) {
+    return (long) segments * CacheSegment.BYTES + ShardTable.bytesOf(slots);
+  }
+
+  private CacheSegment segmentOf(int place) {
+    return Objects.requireNonNull(byNumber[CacheSegment.numberOf(place)]);
+  }
+
+  private ShardTable table() {
+    return Objects.requireNonNull(table);
+  }
+}

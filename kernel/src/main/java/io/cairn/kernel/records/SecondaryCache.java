@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.records;
+
+import io.cairn.kernel.options.SpareMemory;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Bytes;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps records that are read again and again but do not fit into the {@link ValueCache}, in memory
+ * outside the heap that the machine can spare.
+ *
+ * <p>It is empty until reads repeat ({@link CacheAdmission}), and writes never fill it. While it
+ * has records or is offered some, a lane asks for the limit once a second and returns the memory
+ * above it. The lane also evicts records that have not been read for five to ten minutes, so the
+ * cache is as large as the data in use, and holds compacted records no longer than that.
+ *
+ * <p><b>Ownership.</b> Readers get copies. {@link #close} comes after the last use.
+ */
+@ThreadSafe
+public final class SecondaryCache implements AutoCloseable {
+  /** For larger records the engine's look-up costs little beside the copy. */
+  static final int RECORD_BYTES_MAX = 64 << 10;
+
+  /** The age at which a segment is swept. */
+  static final long IDLE_NANOS = 300_000_000_000L;
+
+  /** Keeps the resizing of a shard's table short; twice the largest store that etcd recommends. */
+  private static final long BYTES_MAX = 16L << 30;
+
+  private static final long TICK_NANOS = 1_000_000_000;
+  private static final int SHARD_BITS = 4;
+  static final int SHARDS = 1 << SHARD_BITS;
+
+  /** So many consecutive revisions share a shard, and so lie together in memory. */
+  private static final int RUN_BITS = 6;
+
+  private final SpareMemory spare;
+  private final Scheduler scheduler;
+  private final Lane lane;
+  private final TimeSource time;
+  private final CacheAdmission admission;
+  private final SegmentSupply supply;
+  private final CacheShard[] shards = new CacheShard[SHARDS];
+
+  // Whether a tick is scheduled or running; the thread that sets it schedules one.
+  private final AtomicBoolean isTicking = new AtomicBoolean();
+
+  // Written by the lane; 0 while it does not tick.
+  private volatile long limitBytes;
+
+  // Set by readers and cleared by the lane: whether a record was admitted since the last tick.
+  private volatile boolean isWanted;
+
+  /** An empty cache that is maintained on {@code lane}. */
+  public SecondaryCache(SpareMemory spare, Scheduler scheduler, Lane lane, TimeSource time) {
+    this.spare = spare;
+    this.scheduler = scheduler;
+    this.lane = lane;
+    this.time = time;
+    this.admission = new CacheAdmission(time, IDLE_NANOS);
+    this.supply = new SegmentSupply(scheduler, lane, time);
+    Arrays.setAll(shards, _ -> new CacheShard(supply, IDLE_NANOS));
+  }
+
+  /** A copy of the record of a revision; null if it is not here. Never blocks. */
+  public @Nullable Bytes find(long main, int sub) {
+    return shardOf(main).find(main, sub);
+  }
+
+  /**
+   * Offers a record that was read from the engine. May wait for a shard that is being swept.
+   *
+   * @param mayEvict whether the record may displace others from a full cache
+   */
+  public void offer(long main, int sub, Bytes record, boolean mayEvict) {
+    if (record.length() > RECORD_BYTES_MAX || !admission.admits(main, sub, record.length())) {
+      return;
+    }
+    if (!isWanted) {
+      isWanted = true;
+    }
+    if (!isTicking.get() && isTicking.compareAndSet(false, true)) {
+      lane.execute(this::tick);
+    }
+    if (limitBytes > 0) {
+      shardOf(main).insert(main, sub, record, mayEvict);
+    }
+  }
+
+  /** The memory that the cache takes. */
+  public long bytes() {
+    long bytes = supply.bytes();
+    for (CacheShard shard : shards) {
+      bytes += shard.bytes();
+    }
+    return bytes;
+  }
+
+  @Override
+  public void close() {
+    for (CacheShard shard : shards) {
+      shard.close();
+    }
+    supply.close();
+  }
+
+  private CacheShard shardOf(long main) {
+    return shards[(int) (((main >>> RUN_BITS) * 0x9e37_79b9_7f4a_7c15L) >>> (64 - SHARD_BITS))];
+  }
+
+  private void tick() {
+    supply.freeIfUnwanted();
+    long bytes = bytes();
+    boolean isInUse = isWanted || bytes > 0;
+    isWanted = false;
+    // The supply may hold its segments beside those of full shards.
+    limitBytes =
+        isInUse ? Math.clamp(spare.limitBytes(bytes) - SegmentSupply.BYTES_MAX, 0, BYTES_MAX) : 0;
+    tidy(isInUse);
+  }
+
+  /** Sweeps one segment of each shard at a time, so that other tasks of the lane get their turn. */
+  private void tidy(boolean goesOn) {
+    boolean hasSwept = false;
+    for (CacheShard shard : shards) {
+      hasSwept |= shard.tidy(limitBytes / SHARDS, time.nanos());
+    }
+    if (hasSwept) {
+      lane.execute(() -> tidy(goesOn));
+    } else if (goesOn) {
+      var _ = scheduler.after(TICK_NANOS, lane, this::tick);
+    } else {
+      isTicking.set(false);
+    }
+  }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.records;
+
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Allocates the segments of the {@link SecondaryCache} in advance, so that no read waits for the
+ * system to provide memory.
+ *
+ * <p>On a virtual machine a segment can take as much processor time as thousands of reads from the
+ * engine. So the lane rests for twice as long as it has allocated, and the cache grows more slowly
+ * where memory is slow.
+ */
+@ThreadSafe
+final class SegmentSupply implements AutoCloseable {
+  /** Shards fill at the same pace, so each of them may need a segment at about the same time. */
+  private static final int READY_MAX = SecondaryCache.SHARDS;
+
+  static final long BYTES_MAX = (long) READY_MAX * CacheSegment.BYTES;
+
+  private static final int REST_PER_WORK = 2;
+
+  private final Scheduler scheduler;
+  private final Lane lane;
+  private final TimeSource time;
+  private final Queue<CacheSegment> ready = new ConcurrentLinkedQueue<>();
+
+  // Whether an allocation is scheduled or running; the thread that sets it schedules one.
+  private final AtomicBoolean isFilling = new AtomicBoolean();
+
+  // Set by a shard that asks for a segment, and cleared by the lane once a second.
+  private volatile boolean isWanted;
+
+  SegmentSupply(Scheduler scheduler, Lane lane, TimeSource time) {
+    this.scheduler = scheduler;
+    this.lane = lane;
+    this.time = time;
+  }
+
+  /** An empty segment, which the caller closes; null if none is ready yet. */
+  @Nullable CacheSegment poll() {
+    CacheSegment segment = ready.poll();
+    isWanted = true;
+    if (!isFilling.get() && isFilling.compareAndSet(false, true)) {
+      lane.execute(this::fill);
+    }
+    return segment;
+  }
+
+  /** The memory of the segments that are ready. */
+  long bytes() {
+    return (long) ready.size() * CacheSegment.BYTES;
+  }
+
+  /** Frees the segments that are ready, unless one was asked for since the last call. */
+  void freeIfUnwanted() {
+    if (!isWanted) {
+      close();
+    }
+    isWanted = false;
+  }
+
+  @Override
+  public void close() {
+    for (CacheSegment segment = ready.poll(); segment != null; segment = ready.poll()) {
+      segment.close();
+    }
+  }
+
+  private void fill() {
+    if (!isWanted || ready.size() >= READY_MAX) {
+      isFilling.set(false);
+      return;
+    }
+    long began = time.nanos();
+    ready.add(new CacheSegment());
+    var _ = scheduler.after((time.nanos() - began) * REST_PER_WORK, lane, this::fill);
+  }
+}
