@@ -10,45 +10,63 @@ import org.jspecify.annotations.Nullable;
  * row.
  *
  * <p>Records of all keys are appended to the page that is being filled, and never changed: a
- * compaction that shortens a chain writes the remaining records again. A page counts its records
- * that are still in use and is freed when there are none.
+ * compaction that shortens a chain writes the remaining records again. A page counts its slots of
+ * 16 bytes that are still in use and is freed when there are none.
  *
- * <p>Beside the link to the next older record there is a jump to one much older, so that the record
- * of a given revision is found in logarithmically many steps even if a key was changed a million
- * times: the jumps of a chain form the skew-binary numbers that E. W. Myers describes in "An
- * applicative random-access stack". A jump spans as many records as the two jumps that it leaps
- * over, and one more, when those two are equally long; otherwise it is the plain link.
+ * <p>Most records take one slot, and have only the link to the next older record. Every sixteenth
+ * version of a key, a deletion, and a record whose numbers do not fit into a slot is a
+ * <em>waypoint</em> of two slots, or of three if a number needs more than 32 bits.
  *
- * <p>Revisions and versions take four bytes each, and eight on the pages that are begun after one
- * of them has needed more. So a record takes 32 bytes in all but the oldest stores, and 48 there.
+ * <p>A waypoint also links to the next older waypoint, its parent, and jumps to one much older. So
+ * the record of a given revision is found in logarithmically many steps even if a key was changed a
+ * million times: the jumps of a chain form the skew-binary numbers that E. W. Myers describes in
+ * "An applicative random-access stack". A jump leaps over the two jumps below it when those have
+ * the same level, and has the next level; otherwise it leads to the parent.
  */
 final class HistoryPages {
+  /** The bits of an id that give the slot within its page. */
+  static final int SLOT_BITS = 8;
 
-  private static final int AT_SUB = 0;
-  private static final int AT_LINK = 4;
-  private static final int AT_JUMP = 8;
-  private static final int AT_SPAN = 12;
-  private static final int AT_NUMBERS = 16;
+  private static final int SLOT_BYTES = 16;
+  private static final int SLOTS = 1 << SLOT_BITS;
+  private static final int VERSIONS_PER_WAYPOINT = 16;
 
-  // The order of a record's numbers, which have the width of their page.
-  private static final int MAIN = 0;
-  private static final int CREATE = 1;
-  private static final int VERSION = 2;
-  private static final int JUMP_MAIN = 3;
-  private static final int NUMBERS = 4;
-
-  // A page begins with the number of records in use, and the width.
+  // The first slot of a page has the number of slots in use.
   private static final int AT_USED = 0;
-  private static final int AT_WIDTH = 2;
-  private static final int HEADER = 32;
 
-  private static final int SLOT_BITS = 7;
+  // The first slot of a record.
+  private static final int AT_LINK = 0;
+  private static final int AT_MAIN = 4;
+  private static final int AT_CREATE = 8;
+  private static final int AT_PACKED = 12;
+
+  // The second slot of a waypoint.
+  private static final int AT_VERSION = 16;
+  private static final int AT_SUB = 20;
+  private static final int AT_PARENT = 24;
+  private static final int AT_JUMP = 28;
+
+  // The third slot: the upper halves of the numbers.
+  private static final int AT_MAIN_HIGH = 32;
+  private static final int AT_CREATE_HIGH = 36;
+  private static final int AT_VERSION_HIGH = 40;
+
+  // The packed word has the record's slots (2 bits), a small field (8) and a large one (22). These
+  // are sub revision and version; for a waypoint, the level of its jump and the length of its
+  // chain.
+  private static final int SMALL_MAX = (1 << 8) - 1;
+  private static final int LARGE_BITS = 22;
+  private static final int LARGE_MAX = (1 << LARGE_BITS) - 1;
+  private static final int SLOTS_SHIFT = 30;
+
+  private static final int PLAIN = 1;
+  private static final int WAYPOINT = 2;
+  private static final int WIDE = 3;
 
   private final PageSlab slab;
   private final IntConsumer discard;
   private int filling;
   private int filled;
-  private int width = Integer.BYTES;
 
   /** Frees pages by passing them to {@code discard}. */
   HistoryPages(PageSlab slab, IntConsumer discard) {
@@ -58,56 +76,67 @@ final class HistoryPages {
 
   /** Puts a record on top of the chain {@code link} (0: an empty one) and returns the new chain. */
   int push(long create, long main, long version, int sub, int link) {
-    int jump = link;
-    int span = 1;
-    if (link != 0) {
-      int near = jump(slab, link);
-      if (near != 0 && span(slab, link) == span(slab, near)) {
-        jump = jump(slab, near);
-        span = 1 + 2 * span(slab, link);
-      }
+    int slots = slotsFor(create, main, version, sub);
+    int id = allocate(slots);
+    set(id, AT_LINK, link);
+    set(id, AT_MAIN, (int) main);
+    set(id, AT_CREATE, (int) create);
+    if (slots == PLAIN) {
+      set(id, AT_PACKED, pack(PLAIN, sub, (int) version));
+      return id;
     }
-    long jumpMain = jump == 0 ? 0 : main(slab, jump);
-    int id = allocate((main | create | version | jumpMain) >>> Integer.SIZE != 0);
-    PageMemory s = slab.memory(filling);
-    long at = at(id, width);
-    s.setInt(at + AT_SUB, sub);
-    s.setInt(at + AT_LINK, link);
-    s.setInt(at + AT_JUMP, jump);
-    s.setInt(at + AT_SPAN, span);
-    setNumber(s, at, MAIN, main);
-    setNumber(s, at, CREATE, create);
-    setNumber(s, at, VERSION, version);
-    setNumber(s, at, JUMP_MAIN, jumpMain);
+    set(id, AT_VERSION, (int) version);
+    set(id, AT_SUB, sub);
+    connectWaypoint(id, slots, link);
+    if (slots == WIDE) {
+      set(id, AT_MAIN_HIGH, (int) (main >>> Integer.SIZE));
+      set(id, AT_CREATE_HIGH, (int) (create >>> Integer.SIZE));
+      set(id, AT_VERSION_HIGH, (int) (version >>> Integer.SIZE));
+    }
     return id;
   }
 
-  private int allocate(boolean isWide) {
-    if (isWide && width < Long.BYTES) {
-      width = Long.BYTES;
-      turnPage();
-    } else if (filling == 0 || filled == capacity(width)) {
-      turnPage();
+  private static int slotsFor(long create, long main, long version, int sub) {
+    if ((create | main | version) >>> Integer.SIZE != 0) {
+      return WIDE;
     }
-    slab.memory(filling)
-        .setShort(PageSlab.base(filling) + AT_USED, (short) (used(slab, filling) + 1));
-    return filling << SLOT_BITS | filled++;
+    boolean fits = version <= LARGE_MAX && sub <= SMALL_MAX;
+    return fits && version % VERSIONS_PER_WAYPOINT != 0 ? PLAIN : WAYPOINT;
   }
 
-  private void setNumber(PageMemory s, long at, int which, long value) {
-    if (width == Long.BYTES) {
-      s.setLong(at + AT_NUMBERS + (long) which * width, value);
-    } else {
-      s.setInt(at + AT_NUMBERS + (long) which * width, (int) value);
+  private void connectWaypoint(int id, int slots, int link) {
+    int parent = link;
+    int length = 1;
+    while (parent != 0 && slots(slab, parent) == PLAIN) {
+      parent = link(slab, parent);
+      length++;
     }
+    int jump = parent;
+    int level = 0;
+    if (parent != 0) {
+      length += large(slab, parent);
+      int near = get(slab, parent, AT_JUMP);
+      if (near != 0 && small(slab, parent) == small(slab, near)) {
+        jump = get(slab, near, AT_JUMP);
+        level = small(slab, parent) + 1;
+      }
+    }
+    set(id, AT_PARENT, parent);
+    set(id, AT_JUMP, jump);
+    set(id, AT_PACKED, pack(slots, level, Math.min(length, LARGE_MAX)));
   }
 
-  private void turnPage() {
-    seal();
-    filling = slab.allocate();
-    filled = 0;
-    slab.memory(filling).setShort(PageSlab.base(filling) + AT_USED, (short) 0);
-    slab.memory(filling).setByte(PageSlab.base(filling) + AT_WIDTH, (byte) width);
+  private int allocate(int slots) {
+    if (filling == 0 || filled + slots > SLOTS) {
+      seal();
+      filling = slab.allocate();
+      filled = 1;
+      setUsed(filling, 0);
+    }
+    setUsed(filling, used(slab, filling) + slots);
+    int id = filling << SLOT_BITS | filled;
+    filled += slots;
+    return id;
   }
 
   /**
@@ -130,9 +159,9 @@ final class HistoryPages {
   /** Marks the record as unused by the newest tree. */
   void release(int id) {
     int page = id >>> SLOT_BITS;
-    int used = used(slab, page) - 1;
+    int used = used(slab, page) - slots(slab, id);
     InvariantViolation.check(used >= 0, "a history record was released twice");
-    slab.memory(page).setShort(PageSlab.base(page) + AT_USED, (short) used);
+    setUsed(page, used);
     if (used == 0 && page != filling) {
       discard.accept(page);
     }
@@ -141,7 +170,7 @@ final class HistoryPages {
   /** Whether the record lies on a page most of which is unused. */
   boolean isSparse(int id) {
     int page = id >>> SLOT_BITS;
-    return page != filling && used(slab, page) < capacity(width(slab, page)) / 4;
+    return page != filling && used(slab, page) < SLOTS / 4;
   }
 
   /** The record of a chain that was current at {@code revision}; null if the key was absent. */
@@ -153,19 +182,39 @@ final class HistoryPages {
   /** The newest record of a chain with a main revision of at most {@code revision}, 0 if none. */
   static int seek(PageSlab slab, int chain, long revision) {
     int id = chain;
-    while (id != 0 && main(slab, id) > revision) {
-      id = number(slab, id, JUMP_MAIN) > revision ? jump(slab, id) : link(slab, id);
+    while (isNewer(slab, id, revision)) {
+      id = towards(slab, id, revision);
     }
     return id;
   }
 
-  /** Whether a chain has more than {@code records} records. */
+  /** The longest step from a record that does not pass the record of {@code revision}. */
+  private static int towards(PageSlab slab, int id, long revision) {
+    if (slots(slab, id) != PLAIN) {
+      int jump = get(slab, id, AT_JUMP);
+      if (isNewer(slab, jump, revision)) {
+        return jump;
+      }
+      int parent = get(slab, id, AT_PARENT);
+      if (isNewer(slab, parent, revision)) {
+        return parent;
+      }
+    }
+    return link(slab, id);
+  }
+
+  private static boolean isNewer(PageSlab slab, int id, long revision) {
+    return id != 0 && main(slab, id) > revision;
+  }
+
+  /** Whether a chain has more than {@code records} records, or four million if that is less. */
   static boolean isLongerThan(PageSlab slab, int chain, int records) {
     int length = 0;
-    for (int id = chain; id != 0 && length <= records; id = jump(slab, id)) {
-      length += span(slab, id);
+    int id = chain;
+    for (; id != 0 && slots(slab, id) == PLAIN; id = link(slab, id)) {
+      length++;
     }
-    return length > records;
+    return length + (id == 0 ? 0 : large(slab, id)) > Math.min(records, LARGE_MAX - 1);
   }
 
   static KeyRecord record(PageSlab slab, int id) {
@@ -173,65 +222,68 @@ final class HistoryPages {
   }
 
   static long main(PageSlab slab, int id) {
-    return number(slab, id, MAIN);
+    return number(slab, id, AT_MAIN, AT_MAIN_HIGH);
   }
 
   static long create(PageSlab slab, int id) {
-    return number(slab, id, CREATE);
+    return number(slab, id, AT_CREATE, AT_CREATE_HIGH);
   }
 
   static long version(PageSlab slab, int id) {
-    return number(slab, id, VERSION);
+    return slots(slab, id) == PLAIN
+        ? large(slab, id)
+        : number(slab, id, AT_VERSION, AT_VERSION_HIGH);
   }
 
   static int sub(PageSlab slab, int id) {
-    return field(slab, id, AT_SUB);
+    return slots(slab, id) == PLAIN ? small(slab, id) : get(slab, id, AT_SUB);
   }
 
   /** The next older record, 0 at the end. */
   static int link(PageSlab slab, int id) {
-    return field(slab, id, AT_LINK);
+    return get(slab, id, AT_LINK);
   }
 
-  private static int jump(PageSlab slab, int id) {
-    return field(slab, id, AT_JUMP);
+  /** The number of slots that a record takes. */
+  static int slots(PageSlab slab, int id) {
+    return get(slab, id, AT_PACKED) >>> SLOTS_SHIFT;
   }
 
-  private static int span(PageSlab slab, int id) {
-    return field(slab, id, AT_SPAN);
-  }
-
+  /** The number of slots of a page that are in use. */
   static int used(PageSlab slab, int page) {
-    return slab.memory(page).getShort(PageSlab.base(page) + AT_USED) & 0xffff;
+    return get(slab, page << SLOT_BITS, AT_USED);
   }
 
-  private static int field(PageSlab slab, int id, int offset) {
-    int page = id >>> SLOT_BITS;
-    return slab.memory(page).getInt(at(id, width(slab, page)) + offset);
+  private void setUsed(int page, int used) {
+    set(page << SLOT_BITS, AT_USED, used);
   }
 
-  private static long number(PageSlab slab, int id, int which) {
-    int page = id >>> SLOT_BITS;
-    int width = width(slab, page);
-    long at = at(id, width) + AT_NUMBERS + (long) which * width;
-    PageMemory s = slab.memory(page);
-    return width == Long.BYTES ? s.getLong(at) : Integer.toUnsignedLong(s.getInt(at));
+  private static int pack(int slots, int small, int large) {
+    return slots << SLOTS_SHIFT | small << LARGE_BITS | large;
   }
 
-  private static int width(PageSlab slab, int page) {
-    return slab.memory(page).getByte(PageSlab.base(page) + AT_WIDTH);
+  private static int small(PageSlab slab, int id) {
+    return (get(slab, id, AT_PACKED) >>> LARGE_BITS) & SMALL_MAX;
   }
 
-  private static int capacity(int width) {
-    return (Page.SIZE - HEADER) / recordBytes(width);
+  private static int large(PageSlab slab, int id) {
+    return get(slab, id, AT_PACKED) & LARGE_MAX;
   }
 
-  private static int recordBytes(int width) {
-    return AT_NUMBERS + NUMBERS * width;
+  private static long number(PageSlab slab, int id, int atLow, int atHigh) {
+    long low = Integer.toUnsignedLong(get(slab, id, atLow));
+    return slots(slab, id) == WIDE ? (long) get(slab, id, atHigh) << Integer.SIZE | low : low;
   }
 
-  private static long at(int id, int width) {
-    long slot = id & ((1 << SLOT_BITS) - 1);
-    return PageSlab.base(id >>> SLOT_BITS) + HEADER + slot * recordBytes(width);
+  private static int get(PageSlab slab, int id, int offset) {
+    return slab.memory(id >>> SLOT_BITS).getInt(at(id) + offset);
+  }
+
+  private void set(int id, int offset, int value) {
+    slab.memory(id >>> SLOT_BITS).setInt(at(id) + offset, value);
+  }
+
+  private static long at(int id) {
+    return PageSlab.base(id >>> SLOT_BITS) + (long) (id & (SLOTS - 1)) * SLOT_BYTES;
   }
 }

@@ -22,8 +22,8 @@ final class PageSlab implements AutoCloseable {
   private static final int PAGES_PER_CHUNK = 1 << CHUNK_BITS;
   private static final long CHUNK_BYTES = (long) PAGES_PER_CHUNK * Page.SIZE;
 
-  /** History links spend seven of their 32 bits on the slot within a page: 128 GiB. */
-  private static final int PAGES_MAX = 1 << 25;
+  /** History links spend eight of their 32 bits on the slot within a page: 64 GiB. */
+  private static final int PAGES_MAX = 1 << (Integer.SIZE - HistoryPages.SLOT_BITS);
 
   private final Arena arena = Arena.ofShared();
   private PageMemory[] chunks = {};
@@ -36,7 +36,7 @@ final class PageSlab implements AutoCloseable {
     if (freeCount > 0) {
       return free[--freeCount];
     }
-    InvariantViolation.check(fresh < PAGES_MAX, "the key index cannot grow beyond 128 GiB");
+    InvariantViolation.check(fresh < PAGES_MAX, "the key index cannot grow beyond 64 GiB");
     if (fresh >>> CHUNK_BITS == chunks.length) {
       PageMemory[] grown = Arrays.copyOf(chunks, chunks.length + 1);
       grown[chunks.length] = new PageMemory(arena.allocate(CHUNK_BYTES, 64));

@@ -17,7 +17,7 @@ final class IndexAudit {
 
   private final PageSlab slab;
   private final Set<Integer> pages = new HashSet<>();
-  private final Map<Integer, Integer> recordsOfHistoryPage = new HashMap<>();
+  private final Map<Integer, Integer> slotsOfHistoryPage = new HashMap<>();
   private final Map<Long, List<Bytes>> leased = new HashMap<>();
   private @Nullable Bytes previous;
 
@@ -37,16 +37,15 @@ final class IndexAudit {
     audit.previous = null;
     audit.visit(root.leasedPage(), null, null);
     audit.checkLeases(index);
-    audit.recordsOfHistoryPage.forEach((page, records) ->
+    audit.slotsOfHistoryPage.forEach((page, slots) ->
         assertThat(HistoryPages.used(index.slab(), page))
-            .as("records in use of history page %s", page)
-            .isEqualTo(records));
+            .as("slots in use of history page %s", page)
+            .isEqualTo(slots));
     int filling = index.history().filling();
     if (filling != 0) {
-      audit.recordsOfHistoryPage.putIfAbsent(filling, 0);
+      audit.slotsOfHistoryPage.putIfAbsent(filling, 0);
     }
-    assertThat(
-            audit.pages.size() + audit.recordsOfHistoryPage.size() + index.reclamation().waiting())
+    assertThat(audit.pages.size() + audit.slotsOfHistoryPage.size() + index.reclamation().waiting())
         .as("pages accounted for")
         .isEqualTo(index.slab().pagesUsed());
   }
@@ -109,7 +108,8 @@ final class IndexAudit {
       }
       tail(PageKeys.tailPage(s, b, row));
       for (int id = Page.link(s, b, row); id != 0; id = HistoryPages.link(slab, id)) {
-        recordsOfHistoryPage.merge(id >>> 7, 1, Integer::sum);
+        slotsOfHistoryPage.merge(
+            id >>> HistoryPages.SLOT_BITS, HistoryPages.slots(slab, id), Integer::sum);
       }
     }
     assertThat(Page.alive(s, b)).as("keys alive of leaf %s", page).isEqualTo(alive);

@@ -405,7 +405,7 @@ final class KeyIndexTest {
   }
 
   @Test
-  void olderRevisionOfAKeyTakes33BytesAtMost() {
+  void olderRevisionOfAKeyTakes18BytesAtMost() {
     try (KeyIndex index = new KeyIndex()) {
       int revisions = 100_000;
 
@@ -413,7 +413,7 @@ final class KeyIndexTest {
         index.writer().put(Bytes.utf8("hot"), i, 0);
       }
 
-      assertThat((long) index.slab().pagesUsed() * Page.SIZE).isLessThan(33L * revisions);
+      assertThat((long) index.slab().pagesUsed() * Page.SIZE).isLessThan(18L * revisions);
     }
   }
 
