@@ -28,12 +28,15 @@ import org.rocksdb.WriteOptions;
  * <p>{@code memoryBytesMax} is divided into quarters: one for the write buffer of the tables being
  * written, one for the one being flushed, one for the block cache; the last is reserve for
  * allocations that RocksDB does not bound. What the write buffers cannot use is the cache's.
+ *
+ * <p>With little memory the block cache takes only a third of its quarter, mostly for indexes. The
+ * server caches the records that it has read, and a cache of a few more MiB would hold them twice.
  */
 final class RocksDbSettings implements AutoCloseable {
   private static final long WRITE_BUFFER_BYTES_MIN = 256 << 10;
   private static final long WRITE_BUFFER_BYTES_MAX = 64 << 20;
   private static final int CACHE_SHARD_BITS = 2;
-  private static final double CACHE_SHARE_FOR_INDEXES_MAX = 0.5;
+  private static final double CACHE_SHARE_FOR_INDEXES_MAX = 0.75;
 
   /**
    * A compromise: a random key costs 5.0, 5.9 and 7.7 us of CPU with blocks of 4, 8 and 16 KiB, a
@@ -148,7 +151,7 @@ final class RocksDbSettings implements AutoCloseable {
 
   static long cacheBytes(long memoryBytesMax) {
     long quarter = memoryBytesMax / 4;
-    return Math.max(quarter, 3 * quarter - 2 * writeBufferBytes(memoryBytesMax));
+    return Math.max(quarter / 3, 3 * (quarter - writeBufferBytes(memoryBytesMax)));
   }
 
   /**

@@ -384,8 +384,8 @@ final class RocksDbEngineTest {
     long small = 96 << 20;
     long large = 2L << 30;
 
-    assertThat(RocksDbSettings.cacheBytes(small)).isEqualTo(small / 4);
-    assertThat(RocksDbSettings.cacheBytes(large)).isEqualTo(large * 3 / 4 - (128 << 20));
+    assertThat(RocksDbSettings.cacheBytes(small)).isEqualTo(8 << 20);
+    assertThat(RocksDbSettings.cacheBytes(large)).isEqualTo(3 * (large / 4 - (64 << 20)));
     assertThat(RocksDbSettings.cacheBytes(SMALLEST_MEMORY_BYTES)).isPositive();
   }
 
