@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * chance. Dropped arrays are left to the garbage collector and never overwritten, so slices that
  * were returned stay valid.
  *
+ * <p>Writes alone fill no more than 16 MiB. Beyond that the cache grows with the bytes that reads
+ * had to fetch from the engine, up to its budget, so a member takes the memory only if it has a use
+ * for it.
+ *
  * <p>A table outside the heap maps a revision to its place ({@link CacheSlots}). Its entries are
  * single words, so readers see an old or a new one, never a mixture. Each record begins with its
  * revision, which readers compare before use. So entries of dropped arrays may stay: removing them
@@ -35,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValueCache implements AutoCloseable {
 
   private static final long BUDGET_MIN = 64 << 10;
+  private static final long UNREAD_BYTES_MAX = 16 << 20;
   private static final int SLOTS_MIN = 512;
 
   /** main (8), sub (4), length (4), whether it was read (1). */
@@ -85,6 +90,9 @@ public final class ValueCache implements AutoCloseable {
 
   /** Replaced when it grows, under the lock; read by all. */
   private volatile CacheSlots slots;
+
+  /** The bytes that were inserted for reads. */
+  private long demandBytes;
 
   private int oldest;
   private int chunks;
@@ -139,13 +147,25 @@ public final class ValueCache implements AutoCloseable {
   // ---- under the lock
 
   /**
-   * Copies a record into the cache, unless it is cached already or larger than an eighth of the
-   * cache.
+   * Copies a record that was read from the engine into the cache, unless it is cached already or
+   * larger than an eighth of the budget.
    */
-  public synchronized void insert(long main, int sub, Bytes record) {
+  public void insert(long main, int sub, Bytes record) {
+    insert(main, sub, record, true);
+  }
+
+  /** As {@link #insert} for a new record, for which the cache does not grow. */
+  public void insertWritten(long main, int sub, Bytes record) {
+    insert(main, sub, record, false);
+  }
+
+  private synchronized void insert(long main, int sub, Bytes record, boolean isRead) {
     int size = HEADER + record.length();
     if (size > Math.min(budgetBytes / 8, CacheSlots.OFFSET_MAX) || isPresent(main, sub)) {
       return;
+    }
+    if (isRead) {
+      demandBytes += size;
     }
     Chunk chunk = newest();
     if (chunk == null || chunk.used + size > chunk.data.length) {
@@ -154,7 +174,7 @@ public final class ValueCache implements AutoCloseable {
     append(chunk, main, sub, record.array(), record.offset(), record.length());
   }
 
-  /** Whether another array would evict the oldest one. */
+  /** Whether the cache cannot grow by another array. */
   public synchronized boolean isFull() {
     return chunkBytesHeld + chunkBytes + slots.bytes() > budgetBytes;
   }
@@ -217,7 +237,7 @@ public final class ValueCache implements AutoCloseable {
   private Chunk turn(int size) {
     int capacity = size <= chunkBytes ? chunkBytes : ChunkSize.forLarge(size);
     List<Chunk> dropped = new ArrayList<>(1);
-    while (chunks > 0 && chunkBytesHeld + capacity + slots.bytes() > budgetBytes) {
+    while (chunks > 0 && !mayAdd(capacity)) {
       dropped.add(dropOldest());
     }
     Chunk fresh = new Chunk(numberAt(chunks), capacity);
@@ -237,6 +257,13 @@ public final class ValueCache implements AutoCloseable {
       chunk.data = DROPPED;
     }
     return fresh;
+  }
+
+  private boolean mayAdd(int capacity) {
+    long bytes = chunkBytesHeld + capacity;
+    // An eighth more than the demand, because records do not fill their arrays to the end.
+    boolean isOfUse = bytes <= UNREAD_BYTES_MAX || chunkBytesHeld <= demandBytes + demandBytes / 8;
+    return isOfUse && bytes + slots.bytes() <= budgetBytes;
   }
 
   /** Removes the oldest chunk from the cache; table entries that point to it become invalid. */

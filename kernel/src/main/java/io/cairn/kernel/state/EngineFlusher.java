@@ -408,7 +408,7 @@ public final class EngineFlusher implements FlushedEngine {
       Bytes record = cursor.stored();
       mutations.addRecord(cursor.main(), cursor.sub(), tombstone, record);
       if (!tombstone) {
-        cache.insert(cursor.main(), cursor.sub(), record);
+        cache.insertWritten(cursor.main(), cursor.sub(), record);
       }
     }
 

@@ -89,6 +89,27 @@ final class ValueCacheTest {
   }
 
   @Test
+  void cacheGrowsForReadsAndNotForWrites() {
+    try (ValueCache cache = new ValueCache(64 << 20)) {
+      Bytes record = Bytes.of(new byte[10_000]);
+      for (int i = 0; i < 6000; i++) {
+        cache.insertWritten(i, 0, record);
+      }
+      assertThat(cache.bytes()).isBetween(15L << 20, 17L << 20);
+      assertThat(cache.find(5999, 0)).isNotNull();
+      assertThat(cache.isFull()).isFalse();
+
+      for (int i = 0; i < 4000; i++) {
+        cache.insert(i, 0, record);
+      }
+
+      for (int i = 0; i < 4000; i++) {
+        assertThat(cache.find(i, 0)).isNotNull();
+      }
+    }
+  }
+
+  @Test
   void recordTooLargeForTheBudgetIsNotKept() {
     try (ValueCache cache = new ValueCache(1 << 20)) {
       cache.insert(1, 0, Bytes.utf8("small"));
