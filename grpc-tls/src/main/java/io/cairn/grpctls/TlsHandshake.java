@@ -22,6 +22,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private static final int THREADS_MIN = 2;
 
   private final TlsEngines engines;
+  private final HandshakeSteps steps;
   private final SslHandler tls;
   private final ChannelHandler next;
   private final Outcome outcome;
@@ -50,7 +51,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       ChannelHandler next,
       Outcome outcome) {
     this.engines = engines;
-    this.tls = new SslHandler(engine, tasks);
+    this.steps = new HandshakeSteps(tasks);
+    this.tls = new SslHandler(engine, steps);
     this.next = next;
     this.outcome = outcome;
     tls.setHandshakeTimeoutMillis(timeoutMillis);
@@ -79,7 +81,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    context.pipeline().addBefore(context.name(), null, tls);
+    context.pipeline().addBefore(context.name(), null, steps).addBefore(context.name(), null, tls);
   }
 
   @Override
@@ -102,6 +104,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         .identify(tls.engine().getSession())
         .ifPresent(context.channel().attr(TlsGate.IDENTITY)::set);
     isOver = true;
+    steps.succeeded();
     outcome.succeeded(context.channel());
     context.pipeline().replace(this, null, next);
   }

@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ final class ClosedSendingSideTest {
 
   private HttpServer plain;
   private HttpServer encrypted;
+  private HttpServer mutual;
   private JdkSslContext trust;
 
   @BeforeAll
@@ -47,11 +50,22 @@ final class ClosedSendingSideTest {
             "--advertise-client-urls=https://127.0.0.1:0",
             "--auto-tls");
     Path certificate = folder.resolve("encrypted/data/fixtures/client/cert.pem");
+    Path key = certificate.resolveSibling("key.pem");
+    mutual =
+        HttpServer.start(
+            folder.resolve("mutual"),
+            "--listen-client-urls=https://127.0.0.1:0",
+            "--advertise-client-urls=https://127.0.0.1:0",
+            "--cert-file=" + certificate,
+            "--key-file=" + key,
+            "--trusted-ca-file=" + certificate,
+            "--client-cert-auth");
     trust =
         (JdkSslContext)
             SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
                 .trustManager(certificate.toFile())
+                .keyManager(certificate.toFile(), key.toFile())
                 .build();
   }
 
@@ -59,6 +73,7 @@ final class ClosedSendingSideTest {
   void stop() {
     plain.close();
     encrypted.close();
+    mutual.close();
   }
 
   private Socket connect(String protocol) throws Exception {
@@ -115,6 +130,27 @@ final class ClosedSendingSideTest {
     assertThat(answers(protocol, put("/kv/cut", 10, "half"))).isEmpty();
 
     assertThat(answers(protocol, get("/kv/cut"))).startsWith("HTTP/1.1 404 ");
+  }
+
+  /** The end of the input arrives while the server verifies the client's certificate. */
+  @Test
+  void clientWithACertificateIsAnswered() throws Exception {
+    URI url = mutual.request("/").build().uri();
+    SSLSocketFactory factory = trust.context().getSocketFactory();
+    // The client resumes no session if it takes each connection for one to another port.
+    for (int port = 1; port <= 20; port++) {
+      try (Socket tcp = new Socket(url.getHost(), url.getPort());
+          Socket socket = factory.createSocket(tcp, url.getHost(), port, true)) {
+        tcp.setTcpNoDelay(true);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.getOutputStream().write(get("/health").getBytes(ISO_8859_1));
+        tcp.shutdownOutput();
+
+        byte[] status = socket.getInputStream().readNBytes(12);
+
+        assertThat(new String(status, ISO_8859_1)).isEqualTo("HTTP/1.1 200");
+      }
+    }
   }
 
   /** The client may be gone, and a watch without events would never notice. */

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.grpctls;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the slow steps of one handshake on other threads, and holds back the end of the input
+ * meanwhile. Precedes TLS in the pipeline.
+ *
+ * <p>With TLS 1.3 a client can send its request and close its sending side while the server still
+ * verifies its certificate. The end of the input would close the connection before the request has
+ * been decrypted, and before the handler that would keep the connection open exists.
+ *
+ * <p><b>Threads.</b> The event loop of the connection.
+ */
+final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Executor {
+  private final Executor threads;
+  private @Nullable ChannelHandlerContext context;
+  private int running;
+  private boolean hasSucceeded;
+  private boolean hasInputEnded;
+
+  HandshakeSteps(Executor threads) {
+    this.threads = threads;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext added) {
+    context = added;
+  }
+
+  @Override
+  public void execute(Runnable step) {
+    if (hasSucceeded) {
+      threads.execute(step);
+      return;
+    }
+    ChannelHandlerContext connection = context();
+    running++;
+    allowHalfClosure(true);
+    threads.execute(() -> {
+      step.run(); // Reports its own failure, and queues the rest of the handshake before ended().
+      try {
+        connection.executor().execute(this::ended);
+      } catch (RejectedExecutionException stopped) {
+        // The event loop has ended, and has closed its connections.
+      }
+    });
+  }
+
+  /** The handshake has succeeded; the handlers that are added next decide about half-closure. */
+  void succeeded() {
+    hasSucceeded = true;
+    allowHalfClosure(false);
+    if (running == 0) {
+      context().pipeline().remove(this);
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext connection, Object event) {
+    if (event instanceof ChannelInputShutdownEvent && running > 0) {
+      hasInputEnded = true;
+    } else {
+      connection.fireUserEventTriggered(event);
+    }
+  }
+
+  private void ended() {
+    ChannelHandlerContext connection = context();
+    if (--running > 0 || !connection.channel().isOpen()) {
+      return;
+    }
+    if (!hasSucceeded) {
+      allowHalfClosure(false);
+    }
+    if (hasInputEnded) {
+      Boolean isAllowed = connection.channel().config().getOption(ChannelOption.ALLOW_HALF_CLOSURE);
+      if (Boolean.TRUE.equals(isAllowed)) {
+        connection.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+      } else {
+        var _ = connection.close();
+      }
+    } else if (hasSucceeded) {
+      connection.pipeline().remove(this);
+    }
+  }
+
+  private void allowHalfClosure(boolean isAllowed) {
+    var _ = context().channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, isAllowed);
+  }
+
+  private ChannelHandlerContext context() {
+    return Objects.requireNonNull(context, "not in a pipeline");
+  }
+}
