@@ -12,6 +12,7 @@ const ANSWER_BYTES_MAX = 1000000;
 const PATH_KEY_BYTES_MAX = 20000;
 
 const DENIED = 'etcdserver: permission denied';
+const LEADERLESS = 'etcdserver: no leader';
 const TOKEN_ENDED = 'etcdserver: invalid auth token';
 
 const NO_LEADER = 'The members are choosing a leader, which takes seconds. If it lasts, too few of them run: the page Cluster shows which.';
@@ -22,7 +23,7 @@ const MEANINGS = {
   [DENIED]: 'Your user has no permission for this.',
   [TOKEN_ENDED]: 'Your login has ended: log in again.',
   'etcdserver: authentication failed, invalid user ID or password': 'There is no such user, or the password is wrong.',
-  'etcdserver: no leader': NO_LEADER,
+  [LEADERLESS]: NO_LEADER,
   'etcdserver: leader changed': NO_LEADER,
   'etcdserver: request timed out': 'No majority of the members has answered in time: the page Cluster shows which are missing. If this was a change, it may have been made: look before you repeat it.',
   'etcdserver: mvcc: database space exceeded': 'The store is full and accepts no changes. The page Cluster says what to do.',
@@ -45,6 +46,7 @@ export class StoreError extends Error {
     this.code = code;
     this.loginEnded = message === TOKEN_ENDED;
     this.denied = message === DENIED;
+    this.leaderless = message === LEADERLESS;
     // Another member that was restarted has forgotten the login, which this one still knows.
     if (message === TOKEN_ENDED && member === '') {
       logOut();
@@ -88,8 +90,8 @@ function authorization() {
   return token ? {Authorization: token} : {};
 }
 
-function request(path, body, signal) {
-  const headers = {'Content-Type': 'application/json', ...authorization()};
+function request(path, body, signal, metadata = {}) {
+  const headers = {'Content-Type': 'application/json', ...authorization(), ...metadata};
   return send(path, {method: 'POST', headers, body: JSON.stringify(body), signal});
 }
 
@@ -108,13 +110,14 @@ async function connected(coming, broken = 'The connection to the member has brok
 
 /**
  * The value of a key at a revision, or the first `bytesMax` bytes of it.
+ * @param serializable whether the member answers by itself, without a leader
  * @returns the bytes, and how many are missing
  */
-export async function value(key, revision, bytesMax) {
+export async function value(key, revision, bytesMax, serializable) {
+  // Browsers take "." and ".." for steps in the path, however they are written.
   const isStep = key.length <= 2 && key.every((byte) => byte === 0x2e);
-  if (isStep || key.length > PATH_KEY_BYTES_MAX) {
-    // Browsers take "." and ".." for steps in the path, however they are written.
-    const {kvs} = await call('kv/range', {key: toBase64(key), revision}, {bytesMax: Infinity});
+  if (serializable || isStep || key.length > PATH_KEY_BYTES_MAX) {
+    const {kvs} = await call('kv/range', {key: toBase64(key), revision, serializable}, {bytesMax: Infinity});
     return {value: fromBase64(kvs?.[0].value), rest: 0};
   }
   const path = Array.from(key, (byte) => '%' + byte.toString(16).padStart(2, '0')).join('');
@@ -142,9 +145,10 @@ function lastCharacter(bytes) {
  * Calls `/v3/<path>`.
  * @param member the client URL of the member to ask; by default the one that served this page
  * @param bytesMax how much of the answer to read; a longer one throws `LongAnswer`
+ * @param needsLeader whether a member without a leader refuses at once, instead of waiting for one
  */
-export async function call(path, body = {}, {member = '', signal, bytesMax = ANSWER_BYTES_MAX} = {}) {
-  const response = await request(`${member}/v3/${path}`, body, signal);
+export async function call(path, body = {}, {member = '', signal, bytesMax = ANSWER_BYTES_MAX, needsLeader = false} = {}) {
+  const response = await request(`${member}/v3/${path}`, body, signal, needsLeader ? {'Grpc-Metadata-Hasleader': 'true'} : {});
   const answer = parsed(await text(response, bytesMax), response);
   if (!response.ok) {
     throw new StoreError(answer, member);

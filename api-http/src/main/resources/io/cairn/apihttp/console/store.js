@@ -2,6 +2,7 @@
 
 import {call, LongAnswer, value} from './api.js';
 import {after, compare, concat, endOf, fromBase64, startsWith, toBase64} from './bytes.js';
+import {notice} from './page.js';
 
 const PAGE_KEYS = 100;
 const SEARCH_KEYS = 1000;
@@ -11,17 +12,33 @@ const PAGE_BYTES = 400000;
 const VALUE_BYTES = 200000;
 export const ZERO = Uint8Array.of(0);
 
+const STALE = 'This member has no leader. The keys are those that it has stored, and may be out of date.';
+
+/** Reads a range. During an outage the member's own keys are better than none; `serializable` then says so. */
+async function range(request, signal) {
+  try {
+    return await call('kv/range', request, {signal, needsLeader: true});
+  } catch (error) {
+    if (!error.leaderless) {
+      throw error;
+    }
+  }
+  const answer = await call('kv/range', {...request, serializable: true}, {signal});
+  notice(STALE, true);
+  return {...answer, serializable: true};
+}
+
 /** Keys from `start` to `end`, without their values. */
 export async function keys(start, end, limit, revision, signal) {
   let answer;
   try {
-    answer = await call('kv/range', {
+    answer = await range({
       key: toBase64(start.length ? start : ZERO),
       range_end: toBase64(end),
       limit,
       revision,
       keys_only: true,
-    }, {signal});
+    }, signal);
   } catch (error) {
     if (!(error instanceof LongAnswer) || limit === 1) {
       throw error;
@@ -152,12 +169,12 @@ function contains(key, wanted) {
  * all of it is wanted; `rest` then says how many bytes are missing.
  */
 export async function read(key, revision, {whole = false} = {}) {
-  const answer = await call('kv/range', {key: toBase64(key), revision, keys_only: true});
+  const answer = await range({key: toBase64(key), revision, keys_only: true});
   if (!answer.kvs) {
     return null;
   }
   const at = revision ?? answer.header.revision;
-  const part = await value(key, at, whole ? Infinity : VALUE_BYTES);
+  const part = await value(key, at, whole ? Infinity : VALUE_BYTES, answer.serializable);
   return {...keyValue(answer.kvs[0]), ...part};
 }
 

@@ -46,8 +46,29 @@ final class ConsoleClusterIT {
     }
   }
 
+  @Test
+  void keysAreShownWithAWarningWhileThereIsNoMajority(@TempDir Path folder) throws Exception {
+    try (TestCluster cluster = TestCluster.start(folder);
+        Browser browser =
+            Browser.start(folder).orElseThrow(() -> new IllegalStateException("needs Chromium"))) {
+      EmbeddedServer left = cluster.members().getFirst();
+      put(left);
+      cluster.members().subList(1, 3).forEach(EmbeddedServer::close);
+      Eventually.holds("the member has no leader", PATIENCE, () -> leaderOf(left) == 0);
+
+      browser.open(left.clientUrl() + "/console/#keys/load");
+
+      browser.awaitText("its value");
+      assertThat(browser.text()).contains("may be out of date");
+    }
+  }
+
+  private static long leaderOf(EmbeddedServer member) {
+    return member.store().maintenance().status(Caller.LOCAL).toCompletableFuture().join().leader();
+  }
+
   private static void put(EmbeddedServer member) {
-    var put = PutRequest.of(Bytes.utf8("load"), Bytes.utf8("value"));
+    var put = PutRequest.of(Bytes.utf8("load"), Bytes.utf8("its value"));
     member.store().kv().put(Caller.LOCAL, put).toCompletableFuture().join();
   }
 }
