@@ -30,7 +30,7 @@ final class ArchitectureMapTest {
 
   private static final Pattern LOCK =
       Pattern.compile(
-          "^(?!\\s*(\\*|//)).*(\\bsynchronized\\b|new ReentrantLock)", Pattern.MULTILINE);
+          "^(?!\\s*(\\*|//)).*(\\bsynchronized\\b|new (Reentrant|Stamped)Lock)", Pattern.MULTILINE);
 
   private static final Pattern LANE =
       Pattern.compile("(?:\\.lane|lazily|LazyLane)\\((?:scheduler, )?\"(?<name>[^\"]+)\"");

@@ -61,7 +61,7 @@ final class StoreOptions {
             TEXT,
             "",
             WORKS,
-            "Memory of the process, such as 2G; 384M at most if empty.")
+            "Memory of the process, such as 2G; if empty 384M, and spare memory for reads.")
         .add("config-file", TEXT, "", WORKS, "Configuration file, in place of all other options.")
         .add("version", BOOL, "false", WORKS, "Print the version and exit.")
         .add(
