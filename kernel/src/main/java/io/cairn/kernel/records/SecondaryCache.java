@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It is empty until reads repeat ({@link CacheAdmission}), and writes never fill it. While it
  * has records or is offered some, a lane asks for the limit once a second and returns the memory
  * above it. The lane also evicts records that have not been read for five to ten minutes, so the
- * cache is as large as the data in use, and holds compacted records no longer than that.
+ * cache is as large as the data in use, and holds compacted records for ten minutes at most.
  *
  * <p><b>Ownership.</b> Readers get copies. {@link #close} comes after the last use.
  */
