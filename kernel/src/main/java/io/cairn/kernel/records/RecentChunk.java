@@ -18,7 +18,10 @@ final class RecentChunk {
   private static final int CREATION = 0x80;
   private static final int HEADER_MASK = 0x3f;
 
-  final byte[] data;
+  private static final byte[] RELEASED = {};
+
+  /** The records. Writer only; a view has its own reference to them. */
+  byte[] data;
 
   /** The log's length before this chunk, in bytes. */
   final long startPosition;
@@ -70,6 +73,14 @@ final class RecentChunk {
     lastSub = sub;
     used += frameLength;
     records = n + 1;
+  }
+
+  /**
+   * Gives up the array, which then lives as long as views and slices refer to it. This object may
+   * be an old one, and the garbage collector would keep its array until the next marking.
+   */
+  void release() {
+    data = RELEASED;
   }
 
   /** Whether the chunk's first record is that of (main, sub) or an older one. */

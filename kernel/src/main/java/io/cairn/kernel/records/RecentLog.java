@@ -181,6 +181,7 @@ public final class RecentLog {
         && (wholeRevisions ? endOfRevisionsBefore(drop + 1) : chunks[drop + 1].startPosition)
             <= flushed) {
       held -= chunks[drop].data.length;
+      chunks[drop].release();
       drop++;
     }
     if (drop > 0) {
@@ -213,6 +214,9 @@ public final class RecentLog {
    */
   public RecentView restart(long revision) {
     long end = end();
+    for (RecentChunk chunk : chunks) {
+      chunk.release();
+    }
     chunks = new RecentChunk[0];
     heldBytes = 0;
     lastMain = revision;

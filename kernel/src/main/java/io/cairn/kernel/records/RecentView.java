@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class RecentView {
 
   private final RecentChunk[] chunks;
+
+  /**
+   * The chunks' arrays. Each view lists them anew: a list that many views share would grow old, and
+   * keep dropped arrays in the heap until the garbage collector's next marking.
+   */
+  private final byte[][] arrays;
+
   private final long lastMain;
   private final int lastSub;
   private final long end;
@@ -27,6 +34,10 @@ public final class RecentView {
 
   RecentView(RecentChunk[] chunks, long lastMain, int lastSub, long end) {
     this.chunks = chunks;
+    this.arrays = new byte[chunks.length][];
+    for (int c = 0; c < chunks.length; c++) {
+      arrays[c] = chunks[c].data;
+    }
     this.lastMain = lastMain;
     this.lastSub = lastSub;
     this.end = end;
@@ -119,7 +130,7 @@ public final class RecentView {
       }
       int start = chunk.startsAtOrBefore(from, 0) ? chunk.frameStart(first(c, from)) : 0;
       int stop = until < lastMainOf(c) ? chunk.frameStart(chunk.firstOf(until + 1)) : bytes(c);
-      runs.add(Bytes.of(chunk.data, start, stop - start));
+      runs.add(Bytes.of(arrays[c], start, stop - start));
     }
     return runs;
   }
@@ -160,39 +171,37 @@ public final class RecentView {
   }
 
   Bytes frame(int c, int n) {
-    RecentChunk chunk = chunks[c];
-    int start = chunk.frameStart(n);
-    return Bytes.of(chunk.data, start, frameEnd(c, n) - start);
+    int start = chunks[c].frameStart(n);
+    return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 
   /** The key of a record: the first field of its key-value. */
   Bytes key(int c, int n) {
-    RecentChunk chunk = chunks[c];
-    int at = chunk.kvStart(n) + 1;
+    int at = chunks[c].kvStart(n) + 1;
     int length = 0;
     int shift = 0;
     byte b;
     do {
-      b = chunk.data[at++];
+      b = arrays[c][at++];
       length |= (b & 0x7f) << shift;
       shift += 7;
     } while (b < 0);
-    return Bytes.of(chunk.data, at, length);
+    return Bytes.of(arrays[c], at, length);
   }
 
   Bytes stored(int c, int n) {
     RecentChunk chunk = chunks[c];
     int start = chunk.kvStart(n);
     if (!chunk.isTombstone(n)) {
-      return Bytes.of(chunk.data, start, frameEnd(c, n) - start);
+      return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
     }
     Bytes key = key(c, n);
-    return Bytes.of(chunk.data, start, key.offset() + key.length() - start);
+    return Bytes.of(arrays[c], start, key.offset() + key.length() - start);
   }
 
   Bytes eventKv(int c, int n) {
     int start = chunks[c].kvStart(n);
-    return Bytes.of(chunks[c].data, start, frameEnd(c, n) - start);
+    return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 
   /** The chunk in which (main, sub) lies if it is in any; -1 if it is older than all. */
