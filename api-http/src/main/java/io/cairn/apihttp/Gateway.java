@@ -32,17 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Etcd's JSON gateway: a route for every call whose declaration names one. */
 final class Gateway {
-  private static final Map<String, Route> ROUTES =
-      routes(
-          AuthGrpc.getServiceDescriptor(),
-          ClusterGrpc.getServiceDescriptor(),
-          ElectionGrpc.getServiceDescriptor(),
-          KVGrpc.getServiceDescriptor(),
-          LeaseGrpc.getServiceDescriptor(),
-          LockGrpc.getServiceDescriptor(),
-          MaintenanceGrpc.getServiceDescriptor(),
-          WatchGrpc.getServiceDescriptor());
-
   private final GatewayServices services;
   private final LongTexts texts;
 
@@ -61,6 +50,23 @@ final class Gateway {
     }
   }
 
+  /**
+   * Initialized at the first use of the gateway. Reading the declarations holds an event loop for
+   * 50 ms, which the first health check of a member should not cost.
+   */
+  private static final class Routes {
+    static final Map<String, Route> BY_PATH =
+        routes(
+            AuthGrpc.getServiceDescriptor(),
+            ClusterGrpc.getServiceDescriptor(),
+            ElectionGrpc.getServiceDescriptor(),
+            KVGrpc.getServiceDescriptor(),
+            LeaseGrpc.getServiceDescriptor(),
+            LockGrpc.getServiceDescriptor(),
+            MaintenanceGrpc.getServiceDescriptor(),
+            WatchGrpc.getServiceDescriptor());
+  }
+
   Gateway(GatewayServices services, LongTexts texts) {
     this.services = services;
     this.texts = texts;
@@ -68,7 +74,7 @@ final class Gateway {
 
   /** The calls by their paths. */
   static Map<String, Route> routes() {
-    return Collections.unmodifiableMap(ROUTES);
+    return Collections.unmodifiableMap(Routes.BY_PATH);
   }
 
   /** Begins a streaming call with one request that does not come from the body. */
@@ -78,7 +84,7 @@ final class Gateway {
       StreamFormat format,
       HttpRequest request,
       HttpResponder response) {
-    Route route = Objects.requireNonNull(ROUTES.get(path));
+    Route route = Objects.requireNonNull(Routes.BY_PATH.get(path));
     var method = Objects.requireNonNull(services.method(route.method()));
     long timeoutMillis = GatewayHeaders.timeoutMillisOf(request);
     GatewayCall call =
@@ -88,7 +94,7 @@ final class Gateway {
   }
 
   Endpoint endpoint(String path) {
-    return (request, response) -> begin(ROUTES.get(path), request, response);
+    return (request, response) -> begin(Routes.BY_PATH.get(path), request, response);
   }
 
   private Exchange begin(@Nullable Route route, HttpRequest request, HttpResponder response) {
