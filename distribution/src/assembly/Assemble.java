@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,6 +17,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
@@ -183,10 +187,31 @@ final class Assemble {
           }
         }
       }
-      if (old || !carried.isEmpty()) {
-        rewrite(jar, carried, Map.of());
+      Map<String, byte[]> replaced = withoutDigests(jar);
+      if (old || !carried.isEmpty() || !replaced.isEmpty()) {
+        rewrite(jar, carried, replaced);
       }
     }
+  }
+
+  /**
+   * The manifest of a signed jar without the digests of its files; nothing for other jars. Java
+   * would parse the 8000 digests of BouncyCastle at every start, and keep them in the heap.
+   */
+  private static Map<String, byte[]> withoutDigests(Path jar) throws IOException {
+    try (JarFile file = new JarFile(jar.toFile(), false)) {
+      Manifest manifest = file.getManifest();
+      if (manifest == null || !manifest.getEntries().values().removeIf(Assemble::isDigest)) {
+        return Map.of();
+      }
+      ByteArrayOutputStream content = new ByteArrayOutputStream();
+      manifest.write(content);
+      return Map.of(JarFile.MANIFEST_NAME, content.toByteArray());
+    }
+  }
+
+  private static boolean isDigest(Attributes section) {
+    return section.keySet().stream().allMatch(name -> name.toString().endsWith("-Digest"));
   }
 
   private List<Path> jars() throws IOException {
