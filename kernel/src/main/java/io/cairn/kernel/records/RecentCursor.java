@@ -39,14 +39,14 @@ public final class RecentCursor {
     long high = view.lastMainOf(chunk);
     while (low < high) {
       long middle = (low + high + 1) >>> 1;
-      if (c.firstOf(middle) <= number) {
+      if (view.firstOf(chunk, middle) <= number) {
         low = middle;
       } else {
         high = middle - 1;
       }
     }
     main = low;
-    sub = number - c.firstOf(low) + (low == c.firstMain ? c.firstSub : 0);
+    sub = number - view.firstOf(chunk, low) + (low == c.firstMain ? c.firstSub : 0);
   }
 
   /** Goes to the next record; false at the end of the view. */
@@ -58,7 +58,7 @@ public final class RecentCursor {
         if (number == 0) {
           main = c.firstMain;
           sub = c.firstSub;
-        } else if (main < view.lastMainOf(chunk) && c.firstOf(main + 1) == number) {
+        } else if (main < view.lastMainOf(chunk) && view.firstOf(chunk, main + 1) == number) {
           main++;
           sub = 0;
         } else {
@@ -87,12 +87,12 @@ public final class RecentCursor {
 
   /** Whether the record is a deletion. */
   public boolean isTombstone() {
-    return view.chunk(chunk).isTombstone(number);
+    return view.isTombstone(chunk, number);
   }
 
   /** Whether the record is a put that created its key. */
   public boolean isCreation() {
-    return view.chunk(chunk).isCreation(number);
+    return view.isCreation(chunk, number);
   }
 
   /** The key. */

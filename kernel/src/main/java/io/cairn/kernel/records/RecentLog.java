@@ -28,9 +28,6 @@ import java.util.Arrays;
 @ThreadSafe
 public final class RecentLog {
 
-  /** A chunk takes no more records than this, so that its tables stay small beside its data. */
-  private static final int RECORDS_MAX = 1 << 16;
-
   private final long budgetBytes;
   private final int chunkBytes;
 
@@ -115,11 +112,12 @@ public final class RecentLog {
     InvariantViolation.check(follows, "records must be appended in order, without gaps");
     if (chunks.length > 0) {
       RecentChunk last = chunks[chunks.length - 1];
-      if (last.used + frame <= last.data.length && last.records < RECORDS_MAX) {
+      if (last.fits(frame)) {
         return last;
       }
     }
-    int capacity = frame <= chunkBytes ? chunkBytes : ChunkSize.forLarge(frame);
+    int needed = frame + RecordTable.ROW_BYTES;
+    int capacity = needed <= chunkBytes ? chunkBytes : ChunkSize.forLarge(needed);
     RecentChunk chunk = new RecentChunk(capacity, end(), main, sub);
     RecentChunk[] more = Arrays.copyOf(chunks, chunks.length + 1);
     more[chunks.length] = chunk;
@@ -136,7 +134,7 @@ public final class RecentLog {
       boolean creation,
       int header,
       int frame) {
-    chunk.enter(main, sub, tombstone, creation, header, frame);
+    chunk.enter(main, tombstone, creation, header, frame);
     lastMain = main;
     lastSub = sub;
   }
@@ -204,8 +202,7 @@ public final class RecentLog {
     for (int next = c + 1; next < chunks.length && chunks[next].firstMain == main; next++) {
       chunk = chunks[next];
     }
-    int end = chunk.lastMain == main ? chunk.used : chunk.frameStart(chunk.firstOf(main + 1));
-    return chunk.startPosition + end;
+    return chunk.startPosition + chunk.endOf(main);
   }
 
   /**
@@ -247,7 +244,7 @@ public final class RecentLog {
     return flushedPosition;
   }
 
-  /** The memory that the log holds, apart from its tables. Apply lane. */
+  /** The memory that the log holds. Apply lane. */
   public long heldBytes() {
     return heldBytes;
   }

@@ -71,9 +71,8 @@ public final class RecentView {
     if (c < 0) {
       return null;
     }
-    RecentChunk chunk = chunks[c];
-    long n = chunk.numberOf(main, sub);
-    int behind = main < lastMainOf(c) ? chunk.firstOf(main + 1) : records(c);
+    long n = numberOf(c, main, sub);
+    int behind = main < lastMainOf(c) ? firstOf(c, main + 1) : records(c);
     return n < behind ? stored(c, (int) n) : null;
   }
 
@@ -90,7 +89,7 @@ public final class RecentView {
       return new RecentCursor(this, chunks.length, 0);
     }
     int c = chunkOf(from, 0);
-    return new RecentCursor(this, c, (int) chunks[c].numberOf(from, 0));
+    return new RecentCursor(this, c, firstOf(c, from));
   }
 
   /**
@@ -101,7 +100,7 @@ public final class RecentView {
     for (int c = chunks.length - 1; c >= 0; c--) {
       RecentChunk chunk = chunks[c];
       if (chunk.startPosition <= position) {
-        int n = chunk.numberAt((int) (position - chunk.startPosition), records(c));
+        int n = RecordTable.numberAt(arrays[c], (int) (position - chunk.startPosition), records(c));
         return new RecentCursor(this, c, n);
       }
     }
@@ -128,15 +127,17 @@ public final class RecentView {
       if (chunk.firstMain > until) {
         break;
       }
-      int start = chunk.startsAtOrBefore(from, 0) ? chunk.frameStart(first(c, from)) : 0;
-      int stop = until < lastMainOf(c) ? chunk.frameStart(chunk.firstOf(until + 1)) : bytes(c);
+      int start = chunk.startsAtOrBefore(from, 0) ? frameStart(c, firstOf(c, from)) : 0;
+      int stop = until < lastMainOf(c) ? frameStart(c, firstOf(c, until + 1)) : bytes(c);
       runs.add(Bytes.of(arrays[c], start, stop - start));
     }
     return runs;
   }
 
-  private int first(int c, long main) {
-    return (int) chunks[c].numberOf(main, 0);
+  /** The number that the record (main, sub) has if the chunk holds it; may be beyond the end. */
+  private long numberOf(int c, long main, int sub) {
+    RecentChunk chunk = chunks[c];
+    return main == chunk.firstMain ? (long) sub - chunk.firstSub : (long) firstOf(c, main) + sub;
   }
 
   // ---- records by chunk and number, for cursors
@@ -166,18 +167,35 @@ public final class RecentView {
     return next.firstSub == 0 ? next.firstMain - 1 : next.firstMain;
   }
 
+  /** The number of the first record in chunk {@code c} of a revision that it has records of. */
+  int firstOf(int c, long main) {
+    return RecordTable.first(arrays[c], (int) (main - chunks[c].firstMain));
+  }
+
+  boolean isTombstone(int c, int n) {
+    return RecordTable.isTombstone(arrays[c], n);
+  }
+
+  boolean isCreation(int c, int n) {
+    return RecordTable.isCreation(arrays[c], n);
+  }
+
+  private int frameStart(int c, int n) {
+    return RecordTable.frameStart(arrays[c], n);
+  }
+
   private int frameEnd(int c, int n) {
-    return n + 1 == records(c) ? bytes(c) : chunks[c].frameStart(n + 1);
+    return n + 1 == records(c) ? bytes(c) : frameStart(c, n + 1);
   }
 
   Bytes frame(int c, int n) {
-    int start = chunks[c].frameStart(n);
+    int start = frameStart(c, n);
     return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 
   /** The key of a record: the first field of its key-value. */
   Bytes key(int c, int n) {
-    int at = chunks[c].kvStart(n) + 1;
+    int at = RecordTable.kvStart(arrays[c], n) + 1;
     int length = 0;
     int shift = 0;
     byte b;
@@ -190,9 +208,8 @@ public final class RecentView {
   }
 
   Bytes stored(int c, int n) {
-    RecentChunk chunk = chunks[c];
-    int start = chunk.kvStart(n);
-    if (!chunk.isTombstone(n)) {
+    int start = RecordTable.kvStart(arrays[c], n);
+    if (!isTombstone(c, n)) {
       return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
     }
     Bytes key = key(c, n);
@@ -200,7 +217,7 @@ public final class RecentView {
   }
 
   Bytes eventKv(int c, int n) {
-    int start = chunks[c].kvStart(n);
+    int start = RecordTable.kvStart(arrays[c], n);
     return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 

@@ -11,6 +11,7 @@ import io.cairn.spi.store.EventFormat;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -267,6 +268,26 @@ final class RecentLogTest {
     assertThat(KeyValueFormat.decode(requireNonNull(view.find(3, 0))).value()).isEqualTo(large);
     assertThat(view.find(3, 0)).isEqualTo(stored);
     assertThat(requireNonNull(view.runs(2, 4))).as("the next one uses the rest of it").hasSize(2);
+  }
+
+  /** Records and their table grow towards each other, and meet at every possible distance. */
+  @Test
+  void recordsOfAboutAnArrayDoNotOverwriteTheirTable() {
+    for (int length = 150; length < 300; length++) {
+      RecentLog log = new RecentLog(1, 1 << 20, 256);
+      byte[] ones = new byte[length];
+      Arrays.fill(ones, (byte) -1);
+      List<Bytes> values = List.of(Bytes.utf8("x"), Bytes.of(ones), Bytes.of(ones), Bytes.EMPTY);
+      for (int i = 0; i < values.size(); i++) {
+        log.appendPut(Bytes.utf8("k"), 2, 2 + i, 0, 1 + i, values.get(i), 0);
+      }
+      RecentView view = log.publish();
+
+      for (int i = 0; i < values.size(); i++) {
+        assertThat(KeyValueFormat.decode(requireNonNull(view.find(2 + i, 0))))
+            .isEqualTo(new KeyValue(Bytes.utf8("k"), 2, 2 + i, 1 + i, values.get(i), 0));
+      }
+    }
   }
 
   @Test

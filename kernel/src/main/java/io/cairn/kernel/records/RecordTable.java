@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.records;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/**
+ * The table at the end of a {@link RecentChunk}'s array: where each record and each revision
+ * begins.
+ *
+ * <p>Records fill the array from its start, and their rows from its end. Row n describes record n.
+ * It also names the first record of the chunk's n-th revision, since no revision is without
+ * records. In arrays of their own, the tables would be most of what the garbage collector copies
+ * and promotes.
+ */
+final class RecordTable {
+  /** The start of the frame (4), the first record of a revision (4), the marks (1). */
+  static final int ROW_BYTES = 9;
+
+  private static final int AT_FIRST = 4;
+  private static final int AT_MARKS = 8;
+
+  // The marks: two flags, and the length of the frame before the key-value.
+  private static final int TOMBSTONE = 0x40;
+  private static final int CREATION = 0x80;
+  private static final int HEADER_MASK = 0x3f;
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
+  private RecordTable() {}
+
+  static void setRecord(
+      byte[] data, int n, int frameStart, int header, boolean tombstone, boolean creation) {
+    INT.set(data, row(data, n), frameStart);
+    data[row(data, n) + AT_MARKS] =
+        (byte) (header | (tombstone ? TOMBSTONE : 0) | (creation ? CREATION : 0));
+  }
+
+  /** Enters record {@code n} as the first of a revision, counted from the chunk's first one. */
+  static void setFirst(byte[] data, int revision, int n) {
+    INT.set(data, row(data, revision) + AT_FIRST, n);
+  }
+
+  /** The number of the first record of a revision, counted from the chunk's first one. */
+  static int first(byte[] data, int revision) {
+    return (int) INT.get(data, row(data, revision) + AT_FIRST);
+  }
+
+  static int frameStart(byte[] data, int n) {
+    return (int) INT.get(data, row(data, n));
+  }
+
+  static int kvStart(byte[] data, int n) {
+    return frameStart(data, n) + (marks(data, n) & HEADER_MASK);
+  }
+
+  static boolean isTombstone(byte[] data, int n) {
+    return (marks(data, n) & TOMBSTONE) != 0;
+  }
+
+  static boolean isCreation(byte[] data, int n) {
+    return (marks(data, n) & CREATION) != 0;
+  }
+
+  /** The first of {@code count} records that begins at or behind {@code offset}, or the count. */
+  static int numberAt(byte[] data, int offset, int count) {
+    int low = 0;
+    int high = count;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (frameStart(data, middle) < offset) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private static int marks(byte[] data, int n) {
+    return data[row(data, n) + AT_MARKS];
+  }
+
+  private static int row(byte[] data, int n) {
+    return data.length - (n + 1) * ROW_BYTES;
+  }
+}
