@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each stream has at most one read in progress or waiting to be taken. It requests the next one
  * only when its client can take more, and joins the end of the queue each time: so all streams get
- * equal turns, however much they have to catch up on.
+ * equal turns, however much they have to catch up on. Watchers that want the same events share the
+ * reads ({@link SharedBatches}).
  *
  * <p>Results that were not taken are bounded in bytes. When the last read has exceeded the bound,
  * the lane waits until streams have taken enough. After {@link #TAKEN_WITHIN_NANOS} it evicts the
@@ -47,6 +48,7 @@ final class CatchUp {
   private final HistoryReader historyReader;
   private final FlushedEngine flushed;
   private final BatchBuilder builder;
+  private final SharedBatches shared;
   private final long bytesMax;
   private final Object lock = new Object();
   // Guarded by the lock, oldest first. At most one per stream, and there may be thousands.
@@ -71,6 +73,7 @@ final class CatchUp {
     this.historyReader = historyReader;
     this.flushed = flushed;
     this.builder = builder;
+    this.shared = new SharedBatches(bytesMax / 4);
     this.bytesMax = bytesMax;
   }
 
@@ -156,9 +159,7 @@ final class CatchUp {
     }
     Watcher watcher = wanted.watcher();
     try {
-      hold(
-          watcher,
-          historyReader.anywhere(watcher, wanted.from(), wanted.fromSub(), wanted.to(), builder));
+      hold(watcher, batchFor(wanted));
     } catch (StorageException.Damaged damage) {
       // Only this stream needs the record. Its client resumes, perhaps with another member.
       watcher.stream.end(report(damage));
@@ -174,6 +175,18 @@ final class CatchUp {
       }
     }
     lane.execute(this::turn);
+  }
+
+  private WatchBatch batchFor(Reading wanted) {
+    Watcher watcher = wanted.watcher();
+    shared.dropUnless(historyReader.compactRevision());
+    WatchBatch known = shared.find(wanted, builder.bytesMax(watcher));
+    if (known != null) {
+      return known;
+    }
+    long last = shared.lastToRead(wanted);
+    return shared.add(
+        wanted, historyReader.anywhere(watcher, wanted.from(), wanted.fromSub(), last, builder));
   }
 
   private void hold(Watcher watcher, WatchBatch watchBatch) {

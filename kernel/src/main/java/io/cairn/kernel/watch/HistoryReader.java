@@ -35,6 +35,11 @@ final class HistoryReader {
     this.flushed = flushed;
   }
 
+  /** The oldest revision that can be watched. */
+  long compactRevision() {
+    return statePublisher.state().compactRevision();
+  }
+
   /**
    * Searches the revisions from the watcher's next one to {@code to}, or until the response is
    * full. Does not block.
@@ -108,7 +113,7 @@ final class HistoryReader {
       try (StoredEvents events = stored(watcher, from, fromSub, last, INDEX_STEPS_MAX)) {
         // A compact revision is published before records are deleted. So if it is still below the
         // view's revisions, the view is complete.
-        long compactRevision = statePublisher.state().compactRevision();
+        long compactRevision = compactRevision();
         if (from < compactRevision) {
           return WatchBatch.compacted(compactRevision);
         }
@@ -140,7 +145,7 @@ final class HistoryReader {
       }
     }
     if (runs.bytes() != span.bytes()) {
-      throw new StoreException(new Reason.Compacted(statePublisher.state().compactRevision()));
+      throw new StoreException(new Reason.Compacted(compactRevision()));
     }
     return runs.finish();
   }

@@ -24,6 +24,9 @@ final class Watcher {
   private static final int NOTED_MIN = 4;
   static final long[] NOTHING_NOTED = {};
 
+  /** Watchers with equal selections get the same events. */
+  record Selection(KeyRange range, boolean noPut, boolean noDelete, boolean prevKv) {}
+
   final ClientStream stream;
   final long id;
   final KeyRange range;
@@ -32,8 +35,7 @@ final class Watcher {
   final boolean prevKv;
   final boolean fragment;
   final long startRevision;
-  private final boolean noPut;
-  private final boolean noDelete;
+  final Selection selection;
 
   /** Guarded by the hub's lock: the watcher's place in its group. */
   int groupSlot;
@@ -87,19 +89,18 @@ final class Watcher {
     this.progressNotify = request.progressNotify();
     this.prevKv = request.prevKv();
     this.fragment = request.fragment();
-    this.noPut = request.noPut();
-    this.noDelete = request.noDelete();
+    this.selection = new Selection(range, request.noPut(), request.noDelete(), prevKv);
     this.startRevision = request.startRevision();
   }
 
   /** Whether every event is sent in the form that the recent log has. */
   boolean takesEventsAsTheyAre() {
-    return watchesEverything && !noPut && !noDelete && !prevKv;
+    return watchesEverything && !selection.noPut && !selection.noDelete && !prevKv;
   }
 
   /** Whether the event under the cursor is to be sent. */
   boolean wants(EventCursor event) {
-    return !(event.isDeletion() ? noDelete : noPut)
+    return !(event.isDeletion() ? selection.noDelete : selection.noPut)
         && (watchesEverything || range.contains(event.key()));
   }
 

@@ -182,6 +182,7 @@ final class RecentLogTest {
         requireNonNull(after.from(after.firstRevision())),
         writer.between(after.firstRevision(), writer.revision));
     checkCursor(requireNonNull(before.from(2)), writer.appended);
+    assertThat(before.chunk(0).data).as("only views keep a dropped array").isEmpty();
   }
 
   @Test

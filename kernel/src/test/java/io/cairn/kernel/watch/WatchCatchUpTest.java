@@ -229,7 +229,7 @@ final class WatchCatchUpTest {
     List<WatchClient> clients = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       WatchClient reader = world.client();
-      reader.stream.create(watching("a", "", 2));
+      reader.stream.create(watching("a", "b" + i, 2)); // Equal ranges would share one read.
       assertThat(reader.takeAll()).hasSize(1);
       clients.add(reader);
     }

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.watch;
+
+import io.cairn.kernel.watch.CatchUp.Reading;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest batches of the catch-up lane, kept for other watchers that want the same events.
+ *
+ * <p>Watchers fall behind together: after a restart, or in a burst of writes. Reading the engine
+ * for each of them would make them slower than the writes, so that they never catch up.
+ *
+ * <p>Watchers at different revisions share nothing at first. So a read ends where a kept batch
+ * begins or ends, and from there on the watchers ask for the same batches.
+ */
+@OnLane("watch-catch-up")
+final class SharedBatches {
+  /** Few enough to be searched one by one. */
+  private static final int BATCHES_MAX = 64;
+
+  private record Entry(Watcher.Selection selection, long from, WatchBatch batch) {
+    long bytes() {
+      return batch.bytes() + selection.range().key().length() + selection.range().end().length();
+    }
+  }
+
+  private final long bytesMax;
+  private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+  private long bytes;
+  private long compactRevision;
+
+  SharedBatches(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /**
+   * Drops all batches if history was compacted since the last call: they may have events or
+   * previous values that a watcher must not get any more. Called before each read.
+   */
+  void dropUnless(long compactRevision) {
+    if (compactRevision != this.compactRevision) {
+      this.compactRevision = compactRevision;
+      entries.clear();
+      bytes = 0;
+    }
+  }
+
+  /** A batch of at most {@code batchBytesMax} that answers {@code wanted}; null if none does. */
+  @Nullable WatchBatch find(Reading wanted, long batchBytesMax) {
+    for (Entry entry : entries) {
+      if (entry.from == wanted.from()
+          && wanted.fromSub() == 0
+          && entry.batch.next() - 1 <= wanted.to()
+          && entry.batch.bytes() <= batchBytesMax
+          && entry.selection.equals(wanted.watcher().selection)) {
+        return entry.batch;
+      }
+    }
+    return null;
+  }
+
+  /** The last revision to read for {@code wanted}, so that its next read meets a kept batch. */
+  long lastToRead(Reading wanted) {
+    long last = wanted.to();
+    for (Entry entry : entries) {
+      long boundary = entry.from > wanted.from() ? entry.from : entry.batch.next();
+      if (boundary > wanted.from() && entry.selection.equals(wanted.watcher().selection)) {
+        last = Math.min(last, boundary - 1);
+      }
+    }
+    return last;
+  }
+
+  /** Keeps {@code batch} if it consists of whole revisions. Returns the batch to send. */
+  WatchBatch add(Reading wanted, WatchBatch batch) {
+    boolean isWhole = wanted.fromSub() == 0 && !batch.fragment() && batch.next() > wanted.from();
+    if (!isWhole || batch.bytes() > Math.min(bytesMax, BatchBuilder.BYTES_MAX)) {
+      return batch;
+    }
+    Entry entry = new Entry(wanted.watcher().selection, wanted.from(), inOneArray(batch));
+    entries.add(entry);
+    bytes += entry.bytes();
+    while (bytes > bytesMax || entries.size() > BATCHES_MAX) {
+      bytes -= entries.remove().bytes();
+    }
+    return entry.batch;
+  }
+
+  /** A copy is sent with one write, and keeps no array of the recent log in memory. */
+  private static WatchBatch inOneArray(WatchBatch batch) {
+    if (batch.runs().isEmpty()) {
+      return batch;
+    }
+    byte[] events = new byte[(int) batch.bytes()];
+    int at = 0;
+    for (Bytes run : batch.runs()) {
+      run.copyTo(events, at);
+      at += run.length();
+    }
+    return new WatchBatch(List.of(Bytes.of(events)), batch.revision(), batch.next(), 0, false, 0);
+  }
+}

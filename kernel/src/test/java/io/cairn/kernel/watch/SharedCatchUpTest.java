@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.watch;
+
+import static io.cairn.kernel.watch.WatchClient.everything;
+import static io.cairn.kernel.watch.WatchClient.watching;
+import static io.cairn.kernel.watch.WatchClient.withFragments;
+import static io.cairn.kernel.watch.WatchClient.withPrevKv;
+import static io.cairn.kernel.watch.WatchClient.without;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.spi.store.WatchRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Watchers that are behind share what is read for them, if they want the same events. */
+final class SharedCatchUpTest {
+  private static final int FRAGMENT_BYTES = 100_000;
+  private static final int REVISIONS = 6000;
+  private static final int WATCHERS = 20;
+
+  private final WatchWorld world = new WatchWorld(FRAGMENT_BYTES);
+
+  @Test
+  void watchersFromOneRevisionCostOneRead() {
+    writeHistory();
+
+    List<List<String>> received =
+        catchUp(IntStream.range(0, WATCHERS).mapToObj(_ -> watching("a", "b", 2)).toList());
+
+    assertThat(received).allSatisfy(lines -> assertThat(events(lines)).isEqualTo(historyFrom(2)));
+    assertThat(world.recordsRead).isLessThan(REVISIONS * 11 / 10);
+  }
+
+  @Test
+  void watchersFromDifferentRevisionsFallIntoStep() {
+    writeHistory();
+
+    List<List<String>> received =
+        catchUp(
+            IntStream.range(0, WATCHERS).mapToObj(i -> watching("a", "b", 2 + 45 * i)).toList());
+
+    for (int i = 0; i < WATCHERS; i++) {
+      assertThat(events(received.get(i))).isEqualTo(historyFrom(2 + 45 * i));
+    }
+    assertThat(world.recordsRead).as("each reads its first batch alone").isLessThan(3 * REVISIONS);
+  }
+
+  @Test
+  void otherRangesFiltersAndPreviousValuesGetTheirOwnEvents() {
+    world.putNow("a", "1");
+    world.putNow("b", "1");
+    world.deleteNow("a");
+    world.forget();
+    WatchRequest both = watching("a", "c", 2);
+
+    List<List<String>> received =
+        catchUp(
+            List.of(
+                both,
+                watching("a", "b", 2),
+                without(both, true, false),
+                without(both, false, true),
+                withPrevKv(both)));
+
+    assertThat(received.stream().map(SharedCatchUpTest::events))
+        .containsExactly(
+            "a=1@2 b=1@3 -a@4", "a=1@2 -a@4", "-a@4", "a=1@2 b=1@3", "a=1@2 b=1@3 -a@4(1)");
+  }
+
+  @Test
+  void watcherWithFragmentsGetsNoLargerResponseOfAnother() {
+    world.putNow("a", "x".repeat(FRAGMENT_BYTES * 2 / 3));
+    world.putNow("a", "x".repeat(FRAGMENT_BYTES * 2 / 3));
+    world.forget();
+
+    List<List<String>> received =
+        catchUp(List.of(watching("a", "", 2), withFragments(watching("a", "", 2))));
+
+    assertThat(received.get(0)).hasSize(1);
+    assertThat(received.get(1)).hasSize(2);
+  }
+
+  @Test
+  void compactedEventsAreNotSentFromAnEarlierRead() {
+    writeHistory();
+    catchUp(List.of(everything(REVISIONS - 10)));
+    WatchClient late = world.client();
+    late.stream.create(everything(REVISIONS - 10));
+    late.takeAll(); // Its read waits for the lane.
+
+    world.compact(REVISIONS);
+    world.time.run();
+
+    assertThat(late.takeAll()).containsExactly("0 #0 canceled at " + REVISIONS);
+  }
+
+  private void writeHistory() {
+    for (int revision = 2; revision <= REVISIONS; revision++) {
+      world.putNow("a", "" + revision);
+    }
+    world.forget();
+  }
+
+  private static String historyFrom(int first) {
+    return IntStream.rangeClosed(first, REVISIONS)
+        .mapToObj(revision -> "a=" + revision + "@" + revision)
+        .collect(joining(" "));
+  }
+
+  private static String events(List<String> lines) {
+    return lines.stream().map(line -> line.replaceFirst("^.* events ", "")).collect(joining(" "));
+  }
+
+  /** The messages with events for each request, which has a stream of its own. */
+  private List<List<String>> catchUp(List<WatchRequest> requests) {
+    List<WatchClient> clients = new ArrayList<>();
+    List<List<String>> received = new ArrayList<>();
+    for (WatchRequest request : requests) {
+      WatchClient client = world.client();
+      client.stream.create(request);
+      assertThat(client.takeAll()).hasSize(1);
+      clients.add(client);
+      received.add(new ArrayList<>());
+    }
+    for (world.time.run(); clients.stream().anyMatch(WatchClient::isAwake); world.time.run()) {
+      for (int i = 0; i < clients.size(); i++) {
+        received.get(i).addAll(clients.get(i).takeAll());
+      }
+    }
+    return received;
+  }
+}
