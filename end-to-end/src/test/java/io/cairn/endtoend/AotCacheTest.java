@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,25 @@ final class AotCacheTest {
     assertThat(loaded(log, "file:"))
         .filteredOn(name -> !name.startsWith(WITHOUT_LIBRARY) && !name.startsWith(HELP))
         .isEmpty();
+  }
+
+  /** The cache has the manifest of each jar, and every start parses them. */
+  @Test
+  void manifestsAreSmall() throws Exception {
+    List<Path> jars;
+    try (Stream<Path> files = Files.list(ServerProcess.launcher().resolveSibling("../lib"))) {
+      jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
+    }
+
+    assertThat(jars).isNotEmpty();
+    for (Path jar : jars) {
+      try (JarFile file = new JarFile(jar.toFile())) {
+        Manifest manifest = file.getManifest();
+        assertThat(manifest == null ? 0 : manifest.getEntries().size())
+            .as("sections in the manifest of %s", jar)
+            .isLessThan(100);
+      }
+    }
   }
 
   /** The names of the classes that came from {@code source}. */

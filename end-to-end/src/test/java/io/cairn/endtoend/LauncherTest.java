@@ -7,10 +7,13 @@ import io.cairn.apiprotos.etcdserverpb.Member;
 import io.cairn.apiprotos.etcdserverpb.MemberListRequest;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +54,19 @@ final class LauncherTest {
   @Test
   void serverRunsWithoutAnyEnvironment() throws Exception {
     assertHelps(ServerProcess.run(null, Map.of(), help(LAUNCHER.toString())));
+  }
+
+  /** Java ignores a command for a method that a later version has renamed. */
+  @Test
+  void methodThatIsCompiledEarlyExists() throws Exception {
+    Matcher command =
+        Pattern.compile("CompileThresholdScaling,([\\w.]+)::(\\w+),")
+            .matcher(Files.readString(LAUNCHER));
+
+    assertThat(command.find()).isTrue();
+    assertThat(Class.forName(command.group(1)).getDeclaredMethods())
+        .extracting(Method::getName)
+        .contains(command.group(2));
   }
 
   @Test
