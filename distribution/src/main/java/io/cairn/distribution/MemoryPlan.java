@@ -29,6 +29,9 @@ record MemoryPlan(
     long dataBytesMax) {
   private static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
+  /** Seconds of writes at the highest rate. A watcher that is further behind reads the engine. */
+  private static final long RECENT_BYTES_MAX = 256L << 20;
+
   /** The memory of the process beside heap and storage engine: code, classes, threads, sockets. */
   private static final long PROCESS_BYTES = 96L << 20;
 
@@ -59,7 +62,7 @@ record MemoryPlan(
             Math.min(ENGINE_BYTES_MIN, engineBytesMax),
             engineBytesMax);
     return new MemoryPlan(
-        new KernelOptions.Memory(heapBytes / 12, heapBytes / 4),
+        new KernelOptions.Memory(Math.min(RECENT_BYTES_MAX, heapBytes / 12), heapBytes / 4),
         Math.min(UNFLUSHED_BYTES_MAX, heapBytes / 6),
         engineBytes,
         heapBytes / 16,
