@@ -62,7 +62,7 @@ record MemoryPlan(
             Math.min(ENGINE_BYTES_MIN, engineBytesMax),
             engineBytesMax);
     return new MemoryPlan(
-        new KernelOptions.Memory(Math.min(RECENT_BYTES_MAX, heapBytes / 12), heapBytes / 4),
+        new KernelOptions.Memory(Math.min(RECENT_BYTES_MAX, heapBytes / 24), heapBytes / 4),
         Math.min(UNFLUSHED_BYTES_MAX, heapBytes / 6),
         engineBytes,
         heapBytes / 16,
@@ -78,7 +78,7 @@ record MemoryPlan(
   static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);
     return new MemoryPlan(
-        new KernelOptions.Memory(plan.kernel.recentBytes() / 2, plan.kernel.cacheBytes() / 4),
+        new KernelOptions.Memory(plan.kernel.recentBytes(), plan.kernel.cacheBytes() / 4),
         plan.unflushedBytes / 2,
         plan.engineBytes,
         plan.waitingBytes,
