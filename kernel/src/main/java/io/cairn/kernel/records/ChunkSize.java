@@ -24,7 +24,9 @@ final class ChunkSize {
 
   /** The usual length, or less where several chunks would not fit into {@code budgetBytes}. */
   static int within(long budgetBytes) {
-    return Math.clamp(budgetBytes / 4, LEAST, USUAL);
+    int length = Math.clamp(budgetBytes / 4, LEAST, USUAL);
+    // An array of more than half a region takes a whole one.
+    return length > REGION / 2 - HEADER ? USUAL : length;
   }
 
   /** The length for a record of {@code bytes}, more than the usual chunk of its owner. */

@@ -35,4 +35,10 @@ final class ChunkSizeTest {
   void recordThatFitsIntoOneRegionGetsNoMoreThanItNeeds(int bytes) {
     assertThat(ChunkSize.forLarge(bytes)).isEqualTo(bytes);
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4 << 20, 5 << 20, 8 << 20, 1 << 30})
+  void arrayThatTakesARegionFillsIt(int budgetBytes) {
+    assertThat(ChunkSize.within(budgetBytes)).isEqualTo(ChunkSize.USUAL);
+  }
 }
