@@ -96,6 +96,14 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- The rules for tests read its classes, so a parallel build must compile them first. -->
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-end-to-end</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-environment</artifactId>
       <scope>test</scope>
