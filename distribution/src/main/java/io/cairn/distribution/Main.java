@@ -104,6 +104,7 @@ public final class Main {
     LibraryLog.install(log);
     try {
       StopSignal signal = StopSignal.install(log);
+      CollectorAffinity.pinIfWanted(log);
       boolean acceptsTls = config.acceptsTls();
       String training = System.getProperty(TRAINING);
       if (training != null) {
