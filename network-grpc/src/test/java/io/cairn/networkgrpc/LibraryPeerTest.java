@@ -53,6 +53,19 @@ final class LibraryPeerTest {
         events.awaitCount("MESSAGE 500000", i);
       }
     }
+  }
+
+  /**
+   * On an idle connection. A server that still sends window updates or pings gets a reset from the
+   * closed socket, and may drop the end of the stream.
+   */
+  @Test
+  void endOfTheStreamReachesAServerOfTheLibrary() throws Exception {
+    try (TestMember one = patient()) {
+      one.network.reach(2, List.of(serve(this::accept)));
+      events.await("hello from 1");
+      one.events.awaitPart("connected 2");
+    }
 
     events.await("finished");
   }
