@@ -115,9 +115,7 @@ public final class Main {
       if (acceptsTls) {
         signal.onHangup(server::refreshCertificates);
       }
-      // The objects of the start live as long as the process. Otherwise the first two collections
-      // would copy them while requests wait, each in five times the usual pause.
-      if (!server.start(signal.received(), System::gc).isEmpty()) {
+      if (!server.start(signal.received(), HeapWarmUp::run).isEmpty()) {
         InitDaemon.tellReady(System.getenv(InitDaemon.VARIABLE), log);
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();
