@@ -6,6 +6,7 @@ import static io.cairn.conformancetests.protocol.Refusals.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;
 import io.cairn.conformancetests.report.TestsRule;
@@ -25,10 +26,16 @@ final class LimitRules {
   /** The largest message that a server reads. */
   private static final int MESSAGE_BYTES_MAX = REQUEST_BYTES_MAX + 524_288;
 
-  /** The size of the envelope of a large put: 17 or 18 bytes, depending on the request's id. */
-  private static final int ENVELOPE_BYTES_MAX = 18;
+  /** The envelope of a large put, without the request's id. */
+  private static final int ENVELOPE_BYTES = 8;
 
-  private static final int ENVELOPE_BYTES_MIN = 17;
+  /** The id is a varint, of nine or ten bytes for most members. */
+  private static final int ID_BYTES_MAX = 10;
+
+  /** Ids begin with the low 16 bits of the member's id, so one member in 256 has shorter ones. */
+  static int idBytesMin(long memberId) {
+    return Math.min(ID_BYTES_MAX - 1, CodedOutputStream.computeUInt64SizeNoTag(memberId << 48));
+  }
 
   private static PutRequest sized(Client client, int bytes) {
     PutRequest.Builder request = PutRequest.newBuilder().setKey(client.key("a"));
@@ -42,10 +49,11 @@ final class LimitRules {
   @TestsRule("LIMIT-1")
   @RuleText("a request of 1.5 MiB with its envelope is stored; one byte more is refused")
   void requestsHaveALimit(Client client) throws Exception {
-    PutRequest largest = sized(client, REQUEST_BYTES_MAX - ENVELOPE_BYTES_MAX);
-    PutRequest tooLarge = sized(client, REQUEST_BYTES_MAX - ENVELOPE_BYTES_MIN + 1);
+    PutRequest largest = sized(client, REQUEST_BYTES_MAX - ENVELOPE_BYTES - ID_BYTES_MAX);
 
-    var _ = client.endpoint().kv().put(largest);
+    long member = client.endpoint().kv().put(largest).getHeader().getMemberId();
+    PutRequest tooLarge =
+        sized(client, REQUEST_BYTES_MAX - ENVELOPE_BYTES - idBytesMin(member) + 1);
     assertRefused(
         Code.INVALID_ARGUMENT,
         "etcdserver: request is too large",

@@ -231,8 +231,7 @@ final class RefusalsTest {
 
   @Test
   void largestRequestIsAccepted() {
-    // 18 bytes of envelope (ids of this member have nine or ten bytes), 3 of key, 4 before the
-    // value.
+    // 16 bytes of envelope (ids of this member have eight bytes), 3 of key, 4 before the value.
     int value = 1_572_864 - 16 - 3 - 4;
 
     assertThat(
