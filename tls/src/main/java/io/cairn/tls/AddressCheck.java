@@ -54,7 +54,7 @@ final class AddressCheck {
       return;
     }
     if (certificate.hosts().isEmpty()) {
-      throw Verifier.validForOthers(certificate, remote);
+      throw PeerTrustManager.validForOthers(certificate, remote);
     }
     if (!isNamed(certificate, address)) {
       throw new CertificateException(

@@ -50,8 +50,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     if (known != null) {
       return known;
     }
-    Profile profile = Profile.of(role, options, AddressCheck.Names.SYSTEM);
-    if (profile.credentials().orElse(null) instanceof Credentials.Generated generated) {
+    SslContextFactory factory = SslContextFactory.of(role, options, AddressCheck.Names.SYSTEM);
+    if (factory.credentials().orElse(null) instanceof Credentials.Generated generated) {
       generate(generated);
     }
     Lane present = lane;
@@ -59,7 +59,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
       present = scheduler.lane("tls-files");
       lane = present;
     }
-    ReloadingEngines engines = ReloadingEngines.open(profile, scheduler, present, log);
+    ReloadingEngines engines = ReloadingEngines.open(factory, scheduler, present, log);
     opened.put(role, engines);
     return engines;
   }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class ReloadingEngines implements TlsEngines {
   private static final long PERIOD_NANOS = 500_000_000;
 
-  private final Profile profile;
+  private final SslContextFactory factory;
   private final Scheduler scheduler;
   private final Lane lane;
   private final EventLog log;
@@ -49,22 +49,22 @@ final class ReloadingEngines implements TlsEngines {
 
   /** The context for new connections, and the expiry of this member's certificate. */
   private record Loaded(SSLContext context, Optional<Instant> validUntil) {
-    static Loaded of(Profile profile, Map<Path, PemFile> files) throws IOException {
-      X509Certificate own = profile.certificate(files);
+    static Loaded of(SslContextFactory factory, Map<Path, PemFile> files) throws IOException {
+      X509Certificate own = factory.certificate(files);
       return new Loaded(
-          profile.context(files),
+          factory.context(files),
           Optional.ofNullable(own).map(certificate -> certificate.getNotAfter().toInstant()));
     }
   }
 
   private ReloadingEngines(
-      Profile profile,
+      SslContextFactory factory,
       Map<Path, PemFile> files,
       Loaded loaded,
       Scheduler scheduler,
       Lane lane,
       EventLog log) {
-    this.profile = profile;
+    this.factory = factory;
     this.latest = files;
     this.loaded = loaded;
     this.scheduler = scheduler;
@@ -73,11 +73,11 @@ final class ReloadingEngines implements TlsEngines {
   }
 
   /** Reads the files, and checks them periodically from now on. */
-  static ReloadingEngines open(Profile profile, Scheduler scheduler, Lane lane, EventLog log)
-      throws IOException {
-    Map<Path, PemFile> files = profile.read();
+  static ReloadingEngines open(
+      SslContextFactory factory, Scheduler scheduler, Lane lane, EventLog log) throws IOException {
+    Map<Path, PemFile> files = factory.read();
     ReloadingEngines engines =
-        new ReloadingEngines(profile, files, Loaded.of(profile, files), scheduler, lane, log);
+        new ReloadingEngines(factory, files, Loaded.of(factory, files), scheduler, lane, log);
     engines.warnIfExpired();
     if (!files.isEmpty()) {
       engines.lookLater();
@@ -97,10 +97,10 @@ final class ReloadingEngines implements TlsEngines {
   /** Uses changed files, completely or not at all. On the lane. */
   void refresh() {
     try {
-      Map<Path, PemFile> files = profile.read();
+      Map<Path, PemFile> files = factory.read();
       if (!files.equals(latest)) {
         latest = files; // Also if they are invalid: they are tried once, and reported once.
-        loaded = Loaded.of(profile, files);
+        loaded = Loaded.of(factory, files);
         log.info("loaded changed TLS files", describe());
         warnIfExpired();
       }
@@ -116,14 +116,14 @@ final class ReloadingEngines implements TlsEngines {
       complaint = reason;
       log.warn(
           "cannot use changed TLS files; new connections still use the previous ones",
-          field("role", nameOf(profile.role())),
+          field("role", nameOf(factory.role())),
           field("error", reason));
     }
   }
 
   private Field[] describe() {
     List<Field> fields = new ArrayList<>();
-    fields.add(field("role", nameOf(profile.role())));
+    fields.add(field("role", nameOf(factory.role())));
     fields.add(field("files", latest.keySet().stream().map(Path::toString).toList()));
     validUntil().ifPresent(end -> fields.add(field("valid-until", end.toString())));
     return fields.toArray(Field[]::new);
@@ -145,7 +145,7 @@ final class ReloadingEngines implements TlsEngines {
 
   @Override
   public SSLEngine engine(String remoteHost, int remotePort) {
-    return profile.engine(loaded.context(), remoteHost, remotePort);
+    return factory.engine(loaded.context(), remoteHost, remotePort);
   }
 
   /** When the certificate that new connections show expires; empty if they show none. */
@@ -155,10 +155,10 @@ final class ReloadingEngines implements TlsEngines {
 
   @Override
   public Optional<TlsIdentity> identify(SSLSession session) {
-    boolean isDialed = profile.role() == Role.PEER_CONNECTION;
+    boolean isDialed = factory.role() == Role.PEER_CONNECTION;
     if (isDialed
-        ? profile.port().checks().trustsListeners()
-        : !profile.port().checks().identifies()) {
+        ? factory.port().checks().trustsListeners()
+        : !factory.port().checks().identifies()) {
       return Optional.empty();
     }
     try {

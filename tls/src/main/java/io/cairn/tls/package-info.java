@@ -4,10 +4,10 @@
  *
  * <ul>
  *   <li>{@code TlsOptions} names the files and the requirements for the other side.
- *   <li>A {@code Profile} creates the JDK's TLS context of a role from the contents of its files;
- *       {@code ReloadingEngines} replaces it when they change.
- *   <li>{@code Verifier} decides whether a certificate is accepted: chain, revocation, names,
- *       address.
+ *   <li>A {@code SslContextFactory} creates the JDK's TLS context of a role from the contents of
+ *       its files; {@code ReloadingEngines} replaces it when they change.
+ *   <li>{@code PeerTrustManager} decides whether a certificate is accepted: chain, revocation,
+ *       names, address.
  *   <li>{@code CertificateAuthority} creates certificates.
  * </ul>
  *

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param protocols the versions and suites
  * @param names looks up names
  */
-record Profile(
+record SslContextFactory(
     Role role,
     Optional<Credentials> credentials,
     TlsOptions.Port port,
@@ -48,9 +48,9 @@ record Profile(
    */
   private static final int SESSION_SECONDS = 60;
 
-  static Profile of(Role role, TlsOptions options, AddressCheck.Names names) {
+  static SslContextFactory of(Role role, TlsOptions options, AddressCheck.Names names) {
     TlsOptions.Port port = role == Role.CLIENT_LISTENER ? options.clients() : options.peers();
-    return new Profile(
+    return new SslContextFactory(
         role,
         role == Role.PEER_CONNECTION ? port.dialer() : port.listener(),
         port,
@@ -78,7 +78,7 @@ record Profile(
   SSLContext context(Map<Path, PemFile> files) throws IOException {
     KeyManager[] keys = new KeyManager[0];
     if (credentials.isPresent()) {
-      keys = new KeyManager[] {new OwnKey(ownMaterial(files))};
+      keys = new KeyManager[] {new SingleKeyManager(ownMaterial(files))};
     } else if (role != Role.PEER_CONNECTION) {
       throw new IOException("TLS needs a certificate and a key, and none are configured");
     }
@@ -90,7 +90,7 @@ record Profile(
       context.init(
           keys,
           new TrustManager[] {
-            new Verifier(authorities(files), revoked, checks, new AddressCheck(names))
+            new PeerTrustManager(authorities(files), revoked, checks, new AddressCheck(names))
           },
           null);
       protocols.check(context);

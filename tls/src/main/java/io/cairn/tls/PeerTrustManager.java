@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the certificate of the other side is accepted. Reasons have etcd's wording,
  * because they end up in logs.
  */
-final class Verifier extends X509ExtendedTrustManager {
+final class PeerTrustManager extends X509ExtendedTrustManager {
   private final X509TrustManager authorities;
   private final List<X509CRL> revoked;
   private final TlsOptions.Checks checks;
   private final AddressCheck addresses;
 
   /** Accepts certificates of {@code authorities} that are not revoked and pass the checks. */
-  Verifier(
+  PeerTrustManager(
       X509TrustManager authorities,
       List<X509CRL> revoked,
       TlsOptions.Checks checks,

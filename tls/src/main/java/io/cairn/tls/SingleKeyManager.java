@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Presents the only certificate, even if the other side names other authorities: its log then says
  * that it rejects this certificate, and not that there was none.
  */
-final class OwnKey extends X509ExtendedKeyManager {
+final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
   private final KeyMaterial material;
 
-  OwnKey(KeyMaterial material) {
+  SingleKeyManager(KeyMaterial material) {
     this.material = material;
   }
 

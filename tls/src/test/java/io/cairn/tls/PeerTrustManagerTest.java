@@ -23,7 +23,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class VerifierTest {
+final class PeerTrustManagerTest {
   private static final CertificateAuthority AUTHORITY = CertificateAuthority.create("ca", 10);
 
   /** Name look-ups for tests, which must not use real ones. */
