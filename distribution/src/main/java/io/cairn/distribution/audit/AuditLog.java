@@ -15,111 +15,205 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes records as lines, on a lane of its own.
+ * Writes records as lines, on a separate lane.
  *
- * <p>Requests never wait for it. When its disk is full or slower than the requests, records are
- * lost; that is counted, logged, and told by the next line that can be written.
+ * <p>Requests never wait for the log. Records are dropped when the disk is full or slower than the
+ * requests. Dropped records are counted, logged, and reported in the next line that is written.
+ *
+ * <p>The queue is bounded in bytes. Each {@link Priority} may fill it only up to its own mark, so
+ * the space above that mark stays free for more important records.
  */
 @ThreadSafe
 public final class AuditLog implements MetricSource, AutoCloseable {
-  private static final int WAITING_MAX = 8192;
+  private static final long QUEUE_BYTES_MAX = 8 << 20;
+
+  /**
+   * The sustained rate of {@link Priority#REFUSED} records, about 200 a second. Without a limit, a
+   * client without a login could rotate all other records off the disk within minutes.
+   */
+  private static final long REFUSED_BYTES_PER_MILLI = 64;
+
+  private static final int WRITE_BYTES = 64 << 10;
+  private static final long WARNING_PAUSE_MILLIS = 10_000;
+
+  /** The importance of a record. */
+  enum Priority {
+    /** A failed call of anybody but an administrator. */
+    REFUSED(2),
+    /** A successful call of an ordinary user. */
+    USER(5),
+    /** An administrator's login, read or write. */
+    ADMINISTRATOR(7),
+    /** An administrator's call about users, roles, members or maintenance. */
+    ADMINISTRATION(8);
+
+    private final int eighths;
+
+    Priority(int eighths) {
+      this.eighths = eighths;
+    }
+
+    private long markOf(long queueBytesMax) {
+      return queueBytesMax / 8 * eighths;
+    }
+  }
 
   private final OutputStream output;
   private final Lane lane;
   private final EventLog log;
+  private final long queueBytesMax;
 
-  // Guarded by this.
-  private final ArrayDeque<AuditRecord> waiting = new ArrayDeque<>();
-  private long refused;
-  private long lost;
+  // Guarded by this. The queued bytes include the records that are being written.
+  private List<AuditRecord> queue = new ArrayList<>();
+  private long queuedBytes;
+  private long refusedCreditBytes;
+  private long creditedMillis;
   private long written;
+  private long lost;
+  private long lostSinceLine;
+  private long droppedSinceWarning;
+  private long warnedMillis = -WARNING_PAUSE_MILLIS;
 
   // Guarded by the output.
-  private long untold;
   private boolean torn;
 
-  /** Writes to {@code output}, which it closes at the end. */
+  /** Writes to {@code output}, and closes it at the end. */
   public AuditLog(OutputStream output, Lane lane, EventLog log) {
+    this(output, lane, log, Math.min(QUEUE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 32));
+  }
+
+  AuditLog(OutputStream output, Lane lane, EventLog log, long queueBytesMax) {
     this.output = output;
     this.lane = lane;
     this.log = log;
+    this.queueBytesMax = queueBytesMax;
+    this.refusedCreditBytes = Priority.REFUSED.markOf(queueBytesMax);
   }
 
-  /** Takes a record. */
-  void add(AuditRecord entry) {
+  /** Queues a record, or drops it if its priority has no space left. */
+  void add(AuditRecord entry, Priority priority) {
+    Runnable task = null;
     synchronized (this) {
-      if (waiting.size() == WAITING_MAX) {
-        refused++;
-        return;
-      }
-      waiting.add(entry);
-      if (waiting.size() > 1) {
-        return; // The lane has been told, and has not looked yet.
+      if (admit(entry, priority)) {
+        queue.add(entry);
+        if (queue.size() == 1) {
+          task = this::writeQueued;
+        }
+      } else {
+        lose(1);
+        droppedSinceWarning++;
+        if (Math.abs(entry.wallMillis() - warnedMillis) >= WARNING_PAUSE_MILLIS) {
+          warnedMillis = entry.wallMillis();
+          task = this::warnOfDropped;
+        }
       }
     }
-    lane.execute(this::writeWaiting);
+    if (task != null) {
+      lane.execute(task);
+    }
   }
 
-  private void writeWaiting() {
+  private boolean admit(AuditRecord entry, Priority priority) {
+    int bytes = entry.bytes();
+    long mark = priority.markOf(queueBytesMax);
+    if (queuedBytes + bytes > mark) {
+      return false;
+    }
+    if (priority == Priority.REFUSED) {
+      long millis = Math.max(0, entry.wallMillis() - creditedMillis);
+      creditedMillis = entry.wallMillis();
+      refusedCreditBytes = Math.min(mark, refusedCreditBytes + millis * REFUSED_BYTES_PER_MILLI);
+      if (refusedCreditBytes < bytes) {
+        return false;
+      }
+      refusedCreditBytes -= bytes;
+    }
+    queuedBytes += bytes;
+    return true;
+  }
+
+  private synchronized void lose(long records) {
+    lost += records;
+    lostSinceLine += records;
+  }
+
+  private void warnOfDropped() {
+    long dropped;
+    synchronized (this) {
+      dropped = droppedSinceWarning;
+      droppedSinceWarning = 0;
+    }
+    if (dropped > 0) {
+      log.warn(
+          "dropped audit records because too many arrived, those of refused requests first; "
+              + "look for a client that floods the member, or record fewer key prefixes",
+          field("dropped", dropped));
+    }
+  }
+
+  private void writeQueued() {
     synchronized (output) {
       List<AuditRecord> taken;
       synchronized (this) {
-        taken = new ArrayList<>(waiting);
-        waiting.clear();
-        untold += refused;
-        lost += refused;
-        refused = 0;
+        taken = queue;
+        queue = new ArrayList<>();
       }
-      if (taken.isEmpty()) {
-        return;
-      }
+      int done = 0;
       try {
-        byte[] lines = lines(taken);
-        torn = true;
-        output.write(lines);
-        output.flush();
-        torn = false;
-        untold = 0;
-        count(taken.size(), 0);
+        while (done < taken.size()) {
+          done += writeSome(taken.subList(done, taken.size()));
+        }
       } catch (IOException e) {
-        untold += taken.size();
-        count(0, taken.size());
+        lose(taken.size() - done);
         log.error(
             "cannot write the audit log; records are lost until it can be written again",
-            field("lost", untold),
+            field("lost", taken.size() - done),
             field("error", e.toString()));
+      }
+      long bytes = taken.stream().mapToLong(AuditRecord::bytes).sum();
+      synchronized (this) {
+        written += done;
+        queuedBytes -= bytes;
       }
     }
   }
 
-  private synchronized void count(long more, long lostMore) {
-    written += more;
-    lost += lostMore;
-  }
-
-  private byte[] lines(List<AuditRecord> records) throws IOException {
+  /** Writes the first of {@code records} with one call of the output, and returns their number. */
+  private int writeSome(List<AuditRecord> records) throws IOException {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     Writer text = new OutputStreamWriter(lines, StandardCharsets.UTF_8);
     if (torn) {
-      text.write('\n'); // Behind what a full disk may have left of a line.
+      text.write('\n'); // A full disk may have left a partial line.
     }
-    if (untold > 0) {
-      text.write("{\"lost\":" + untold + "}\n");
+    long missing = lostSinceLine();
+    if (missing > 0) {
+      text.write("{\"lost\":" + missing + "}\n");
     }
-    for (AuditRecord entry : records) {
+    int count = 0;
+    while (count < records.size() && lines.size() < WRITE_BYTES) {
       JsonWriter json = new JsonWriter(text);
       json.setHtmlSafe(false);
-      entry.write(json);
+      records.get(count++).write(json);
       json.flush();
       text.write('\n');
     }
     text.flush();
-    return lines.toByteArray();
+    torn = true;
+    lines.writeTo(output);
+    output.flush();
+    torn = false;
+    synchronized (this) {
+      lostSinceLine -= missing;
+    }
+    return count;
+  }
+
+  private synchronized long lostSinceLine() {
+    return lostSinceLine;
   }
 
   @Override
@@ -128,19 +222,24 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     long lostNow;
     synchronized (this) {
       writtenNow = written;
-      lostNow = lost + refused;
+      lostNow = lost;
     }
     sink.counter("cairn_audit_records_total", "Records written to the audit log.").add(writtenNow);
     sink.counter("cairn_audit_lost_total", "Records that could not be written to the audit log.")
         .add(lostNow);
   }
 
-  /** Writes what waits, and closes the output. */
+  /** Writes the queued records and the number of lost ones, and closes the output. */
   @Override
   public void close() throws IOException {
-    writeWaiting();
+    writeQueued();
+    warnOfDropped();
     synchronized (output) {
-      output.close();
+      try (output) {
+        if (lostSinceLine() > 0 && !torn) {
+          var _ = writeSome(List.of());
+        }
+      }
     }
   }
 }

@@ -31,10 +31,10 @@ record AuditRecord(
     List<Detail> details,
     @Nullable KeyRange keys,
     String result) {
-  /** Longer texts and keys are cut, so that records that wait take little memory. */
+  /** Longer strings and keys are truncated, so that queued records take little memory. */
   private static final int TEXT_MAX = 512;
 
-  /** A part of a request that may be told. */
+  /** A part of a request that is not secret. */
   record Detail(String name, String value) {
     Detail {
       if (value.length() > TEXT_MAX) {
@@ -48,7 +48,16 @@ record AuditRecord(
     keys = keys == null ? null : new KeyRange(cut(keys.key()), cut(keys.end()));
   }
 
-  /** Also lets go of the message that the key came in. */
+  /** Estimates the memory that the record takes. Its line is usually shorter. */
+  int bytes() {
+    int bytes = 160 + user.length() + remote.length();
+    for (Detail detail : details) {
+      bytes += 64 + detail.value().length();
+    }
+    return keys == null ? bytes : bytes + 96 + keys.key().length() + keys.end().length();
+  }
+
+  /** Copies the key, so that the record does not retain the request message. */
   private static Bytes cut(Bytes key) {
     return Bytes.of(key.slice(0, Math.min(TEXT_MAX, key.length())).toByteArray());
   }
@@ -72,7 +81,7 @@ record AuditRecord(
     out.endObject();
   }
 
-  /** As text if it is one, else in Base64 under another name: records must not be ambiguous. */
+  /** A key that is not UTF-8 is written in Base64 under another name, to avoid ambiguity. */
   private static void write(JsonWriter out, String name, Bytes key) throws IOException {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(key.asByteBuffer()).toString();

@@ -44,12 +44,7 @@ public final class AuditedStore implements StoreService {
                 new AuditedWatch(store.watch().open(caller, wake), caller, options, recorder);
     this.cluster = new AuditedCluster(store.cluster(), recorder);
     this.maintenance = new AuditedMaintenance(store.maintenance(), recorder);
-    this.auth =
-        (caller, request) ->
-            AuditedUsers.isRecorded(request)
-                ? recorder.call(
-                    caller, AuditedUsers.what(request), () -> store.auth().execute(caller, request))
-                : store.auth().execute(caller, request);
+    this.auth = new AuditedUsers(store.auth(), recorder);
   }
 
   @Override

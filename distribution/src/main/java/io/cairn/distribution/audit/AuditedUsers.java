@@ -3,26 +3,44 @@ package io.cairn.distribution.audit;
 
 import io.cairn.distribution.audit.AuditRecord.Detail;
 import io.cairn.distribution.audit.Recorder.What;
+import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
+import io.cairn.spi.store.AuthResult;
+import io.cairn.spi.store.AuthService;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What is recorded of requests about users and roles: names, never passwords. */
-final class AuditedUsers {
+/** Records requests about users and roles. Records contain names, never passwords. */
+@ThreadSafe
+record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService {
   private static final String USER = "target_user";
   private static final String ROLE = "target_role";
 
-  private AuditedUsers() {}
-
-  /** Whether it is: every client may ask whether access control is on. */
-  static boolean isRecorded(AuthRequest request) {
-    return !(request instanceof AuthRequest.Status);
+  @Override
+  public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
+    return switch (request) {
+      // Every client may ask whether access control is on.
+      case AuthRequest.Status _ -> auth.execute(caller, request);
+      case AuthRequest.Authenticate login ->
+          recorder.login(caller, login.name(), what(request), () -> auth.execute(caller, request));
+      default -> recorder.call(caller, what(request), () -> auth.execute(caller, request));
+    };
   }
 
-  static What what(AuthRequest request) {
+  @Override
+  public CompletionStage<AuthResult> authorizeSetting(Caller caller, String setting, String value) {
+    return recorder.call(
+        caller,
+        What.of("Configure", "setting", setting, "value", value),
+        () -> auth.authorizeSetting(caller, setting, value));
+  }
+
+  private static What what(AuthRequest request) {
     return switch (request) {
       case AuthRequest.Enable _ -> What.of("AuthEnable");
       case AuthRequest.Disable _ -> What.of("AuthDisable");

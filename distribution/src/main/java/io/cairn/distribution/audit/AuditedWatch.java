@@ -24,7 +24,7 @@ final class AuditedWatch implements WatchStream {
   private final AuditOptions options;
   private final Recorder recorder;
 
-  /** What was asked for and not answered; answers come in the same order. */
+  /** The ranges of the create requests that await a response. Responses come in this order. */
   private final Queue<KeyRange> asked = new ArrayDeque<>();
 
   AuditedWatch(WatchStream stream, Caller caller, AuditOptions options, Recorder recorder) {
@@ -54,11 +54,10 @@ final class AuditedWatch implements WatchStream {
   public @Nullable WatchMessage next() {
     WatchMessage message = stream.next();
     switch (message) {
-      case WatchMessage.Created _ -> answered("ok");
-      case WatchMessage.Refused refused ->
-          answered(Recorder.textOf(new StoreException(refused.reason())));
+      case WatchMessage.Created _ -> answered(null);
+      case WatchMessage.Refused refused -> answered(new StoreException(refused.reason()));
       case WatchMessage.Canceled _, WatchMessage.Events _, WatchMessage.Progress _ -> {
-        // They answer no request for a watcher.
+        // These are not responses to a create request.
       }
       case null -> {
         // There is no message.
@@ -67,10 +66,10 @@ final class AuditedWatch implements WatchStream {
     return message;
   }
 
-  private void answered(String result) {
+  private void answered(@Nullable StoreException refusal) {
     KeyRange range = asked.remove();
     if (AuditOptions.concerns(options.reads(), range)) {
-      recorder.record(caller, recorder.user(caller), List.of(What.of("Watch", range)), result);
+      recorder.record(caller, What.of("Watch", range), refusal);
     }
   }
 

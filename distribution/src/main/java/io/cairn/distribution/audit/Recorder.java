@@ -2,7 +2,9 @@
 package io.cairn.distribution.audit;
 
 import io.cairn.apigrpc.GatewayServices;
+import io.cairn.distribution.audit.AuditLog.Priority;
 import io.cairn.distribution.audit.AuditRecord.Detail;
+import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Authenticator;
@@ -20,11 +22,9 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes records of calls when these have ended. */
+/** Creates the records of a call when the call has completed. */
 @ThreadSafe
 final class Recorder {
-  private static final String OK = "ok";
-
   private final AuditLog log;
   private final AccessControl access;
   private final Authenticator authenticator;
@@ -37,80 +37,133 @@ final class Recorder {
     this.time = time;
   }
 
-  /** Makes a call that is recorded as {@code what} when it has ended. */
+  /** Makes a call and records it as {@code what}. */
   <R> CompletionStage<R> call(Caller caller, What what, Supplier<CompletionStage<R>> call) {
     return call(caller, result -> List.of(what), call);
   }
 
-  /** The same for calls whose result decides what is recorded; it is null if they fail. */
-  @SuppressWarnings("ReferenceEquality") // Only this very caller is the process itself.
+  /** Makes a call whose result determines what is recorded. */
+  @SuppressWarnings("ReferenceEquality") // Only this instance stands for the process itself.
   <R> CompletionStage<R> call(Caller caller, Told<R> told, Supplier<CompletionStage<R>> call) {
     if (caller == Caller.LOCAL) {
       return call.get();
     }
-    // Before the call, which may delete its own user.
-    CompletableFuture<String> user = user(caller);
+    // The caller is identified first, because the call may delete its own user.
+    CompletableFuture<Actor> before = identify(caller);
     CompletionStage<R> result = call.get();
     var _ =
-        result.whenComplete((value, failure) ->
-            record(caller, user, told.of(value), failure == null ? OK : textOf(failure)));
+        result.whenComplete((value, failure) -> {
+          Actor actor = known(before);
+          if (actor.name().isEmpty() && !actor.isAdministrator()) {
+            // This member may have learned of a new token only during the call.
+            actor = known(identify(caller));
+          }
+          for (What what : told.of(value)) {
+            add(caller, actor.name(), what, failure, priority(actor, what, failure));
+          }
+        });
     return result;
   }
 
-  /** Records what has ended by now. */
-  void record(Caller caller, CompletableFuture<String> user, List<What> ended, String result) {
-    if (ended.isEmpty()) {
-      return;
+  /** Makes a login as the user {@code name} and records it as {@code what}. */
+  @SuppressWarnings("ReferenceEquality") // Only this instance stands for the process itself.
+  <R> CompletionStage<R> login(
+      Caller caller, String name, What what, Supplier<CompletionStage<R>> call) {
+    CompletionStage<R> result = call.get();
+    if (caller != Caller.LOCAL) {
+      var _ =
+          result.whenComplete((_, failure) -> {
+            AccessView view = access.view();
+            Priority priority =
+                failure != null
+                    ? Priority.REFUSED
+                    : isAdministrator(new Identity(name, view.revision()), view)
+                        ? Priority.ADMINISTRATOR
+                        : Priority.USER;
+            add(caller, known(identify(caller)).name(), what, failure, priority);
+          });
     }
-    long now = time.wallMillis();
-    // A token may be so new that this member learns of it only with the call.
-    CompletableFuture<String> known =
-        user.state() == Future.State.SUCCESS && user.resultNow().isEmpty() ? user(caller) : user;
-    var _ =
-        known.whenComplete((name, failure) -> {
-          for (What what : ended) {
-            log.add(
-                new AuditRecord(
-                    now,
-                    failure == null ? name : "",
-                    caller.call().remoteAddress(),
-                    what.call(),
-                    what.details(),
-                    what.keys(),
-                    result));
-          }
-        });
+    return result;
   }
 
-  /** The name of the caller's user; empty if it has none, or none that is valid. */
-  CompletableFuture<String> user(Caller caller) {
+  /** Records a request on a stream that has just completed. */
+  void record(Caller caller, What what, @Nullable Throwable failure) {
+    Actor actor = known(identify(caller));
+    add(caller, actor.name(), what, failure, priority(actor, what, failure));
+  }
+
+  private void add(
+      Caller caller, String user, What what, @Nullable Throwable failure, Priority priority) {
+    log.add(
+        new AuditRecord(
+            time.wallMillis(),
+            user,
+            caller.call().remoteAddress(),
+            what.call(),
+            what.details(),
+            what.keys(),
+            failure == null ? "ok" : textOf(failure)),
+        priority);
+  }
+
+  private static Priority priority(Actor actor, What what, @Nullable Throwable failure) {
+    if (actor.isAdministrator() && !actor.name().isEmpty()) {
+      return what.isAboutData() ? Priority.ADMINISTRATOR : Priority.ADMINISTRATION;
+    }
+    if (failure != null) {
+      return Priority.REFUSED;
+    }
+    return actor.isAdministrator() && !what.isAboutData() ? Priority.ADMINISTRATION : Priority.USER;
+  }
+
+  private CompletableFuture<Actor> identify(Caller caller) {
     AccessView view = access.view();
     return view.enabled()
         ? authenticator
             .identify(caller, view)
-            .handle((identity, failure) -> failure == null ? identity.user() : "")
+            .thenApply(identity -> new Actor(identity.user(), isAdministrator(identity, view)))
             .toCompletableFuture()
-        : CompletableFuture.completedFuture(Identity.ANONYMOUS.user());
+        : CompletableFuture.completedFuture(new Actor("", true));
   }
 
-  static String textOf(Throwable failure) {
+  /**
+   * Records never wait for a token to be verified: they would hold their requests in memory. If the
+   * store needed the caller's identity, the token has been verified by now.
+   */
+  private static Actor known(CompletableFuture<Actor> actor) {
+    return actor.state() == Future.State.SUCCESS ? actor.resultNow() : new Actor("", false);
+  }
+
+  private static boolean isAdministrator(Identity identity, AccessView view) {
+    return view.check(identity, new Access.Administer()) == null;
+  }
+
+  private static String textOf(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    // Only refusals have texts that are known to tell nothing of the request.
+    // Only the texts of refusals are known not to quote the request.
     return cause instanceof StoreException ? GatewayServices.textOf(cause) : "internal error";
   }
 
-  /** What is recorded of a call, given its result. */
+  /**
+   * The user who makes a call.
+   *
+   * @param name empty without a valid login, and while access control is off
+   * @param isAdministrator true for every caller while access control is off
+   */
+  private record Actor(String name, boolean isAdministrator) {}
+
+  /** Derives the records of a call from its result. */
   @FunctionalInterface
   interface Told<R> {
-    /** One record for each element. */
+    /** Returns one element for each record. The result is null if the call failed. */
     List<What> of(@Nullable R result);
   }
 
   /**
-   * What a call does.
+   * The subject of a record.
    *
    * @param call the method
    * @param keys the keys it is about
@@ -118,6 +171,11 @@ final class Recorder {
   record What(String call, List<Detail> details, @Nullable KeyRange keys) {
     static What of(String call, KeyRange keys) {
       return new What(call, List.of(), keys);
+    }
+
+    /** Whether the call reads or writes keys. Administrative calls on a range have details. */
+    boolean isAboutData() {
+      return keys != null && details.isEmpty();
     }
 
     /** A call with up to two details: name, value, name, value. */

@@ -4,6 +4,7 @@ package io.cairn.distribution.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.distribution.audit.AuditLog.Priority;
 import io.cairn.distribution.audit.AuditRecord.Detail;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
@@ -17,6 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class AuditLogTest {
+  private static final int QUEUE_BYTES = 1 << 20;
+
   /** Holds what it is given until the test runs it. */
   private static final class HeldLane implements Lane {
     private final List<Runnable> tasks = new ArrayList<>();
@@ -70,7 +73,8 @@ final class AuditLogTest {
             public void log(Level level, String message, Field... fields) {
               logged.add(level + " " + message + " " + List.of(fields));
             }
-          });
+          },
+          QUEUE_BYTES);
 
   private static AuditRecord record(String call, KeyRange keys) {
     return new AuditRecord(
@@ -87,8 +91,10 @@ final class AuditLogTest {
 
   @Test
   void recordIsOneLine() {
-    log.add(record("Put", key("a")));
-    log.add(record("Range", new KeyRange(Bytes.of(new byte[] {(byte) 0xff}), KeyRange.ZERO)));
+    log.add(record("Put", key("a")), Priority.USER);
+    log.add(
+        record("Range", new KeyRange(Bytes.of(new byte[] {(byte) 0xff}), KeyRange.ZERO)),
+        Priority.USER);
     lane.run();
 
     assertThat(lines())
@@ -103,13 +109,13 @@ final class AuditLogTest {
   @Test
   void fullDiskLosesRecordsAndTheNextLineTellsHowMany() {
     disk.room = 10;
-    log.add(record("Put", key("a")));
-    log.add(record("Put", key("b")));
+    log.add(record("Put", key("a")), Priority.USER);
+    log.add(record("Put", key("b")), Priority.USER);
     lane.run();
     assertThat(logged).singleElement().asString().contains("ERROR cannot write the audit log");
 
     disk.room = Integer.MAX_VALUE;
-    log.add(record("Put", key("c")));
+    log.add(record("Put", key("c")), Priority.USER);
     lane.run();
 
     List<String> lines = lines();
@@ -119,14 +125,35 @@ final class AuditLogTest {
   }
 
   @Test
-  void recordsThatTheDiskIsTooSlowForAreDropped() {
+  void recordsThatTheDiskIsTooSlowForAreDroppedAndCounted() {
     for (int i = 0; i < 10_000; i++) {
-      log.add(record("Put", key("k" + i)));
+      log.add(record("Put", key("k".repeat(500))), Priority.ADMINISTRATION);
     }
     lane.run();
 
-    assertThat(lines()).hasSize(8193);
-    assertThat(lines().getFirst()).isEqualTo("{\"lost\":1808}");
+    int kept = lines().size() - 1;
+    assertThat(kept * 500).isBetween(QUEUE_BYTES / 2, QUEUE_BYTES);
+    assertThat(lines().getFirst()).isEqualTo("{\"lost\":" + (10_000 - kept) + "}");
+    assertThat(logged)
+        .singleElement()
+        .asString()
+        .contains("WARN dropped audit records", Integer.toString(10_000 - kept));
+  }
+
+  @Test
+  void refusalsAreLimitedInRateEvenIfTheDiskKeepsUp() throws IOException {
+    for (int i = 0; i < 10_000; i++) {
+      log.add(record("Put", key("a")), Priority.REFUSED);
+      lane.run();
+    }
+    int burst = lines().size();
+    log.add(
+        new AuditRecord(1000, "", "", "a second later", List.of(), null, "no"), Priority.REFUSED);
+    log.close();
+
+    assertThat(burst).isBetween(500, 1000);
+    assertThat(lines().get(burst)).isEqualTo("{\"lost\":" + (10_000 - burst) + "}");
+    assertThat(lines().getLast()).contains("a second later");
   }
 
   @Test

@@ -123,6 +123,15 @@ public final class AuthFacade implements AuthService {
     };
   }
 
+  /** Needs no majority, because operators raise the log level when the cluster has none. */
+  @Override
+  public CompletableFuture<AuthResult> authorizeSetting(
+      Caller caller, String setting, String value) {
+    return context
+        .callers()
+        .administer(caller, _ -> CompletableFuture.completedFuture(new AuthResult.Done(header())));
+  }
+
   /** The answers of a distribution without access control. */
   private CompletableFuture<AuthResult> withoutUsers(AuthRequest request) {
     return switch (request) {

@@ -9,4 +9,14 @@ import java.util.concurrent.CompletionStage;
 public interface AuthService {
   /** Executes {@code request}; the type of the result depends on the request. */
   CompletionStage<AuthResult> execute(Caller caller, AuthRequest request);
+
+  /**
+   * Checks that {@code caller} may change a setting of this member that the store does not hold,
+   * such as the log level. Only administrators may do so. The call changes nothing; an audit log
+   * records it.
+   */
+  default CompletionStage<AuthResult> authorizeSetting(
+      Caller caller, String setting, String value) {
+    return execute(caller, new AuthRequest.UserList());
+  }
 }
