@@ -4,6 +4,7 @@ package io.cairn.consensusraft.inbox;
 import io.cairn.consensusraft.wire.FrameCodec;
 import io.cairn.consensusraft.wire.PeerMessage;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class Peers {
   public void send(long to, PeerMessage message) {
     FrameCodec.Writer writer = writerTo(to);
     writer.add(message);
-    if (writer.size() >= FRAME_BYTES) {
+    if (writer.size() >= Scale.bytes(FRAME_BYTES)) {
       open.removeIf(frame -> frame.writer == writer);
       network.send(to, Channel.CONSENSUS, writer.finish());
     }

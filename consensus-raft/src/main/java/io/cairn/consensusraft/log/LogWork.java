@@ -13,6 +13,7 @@ import io.cairn.consensusraft.wal.Wal;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.TimeSource;
 import java.io.IOException;
 import java.util.List;
@@ -75,7 +76,9 @@ public final class LogWork {
     long token = persist.token();
     long begun = time.nanos();
     try {
-      for (long bytes = 0; persist != null; persist = bytes < SYNC_BYTES ? queue.poll() : null) {
+      for (long bytes = 0;
+          persist != null;
+          persist = bytes < Scale.bytes(SYNC_BYTES) ? queue.poll() : null) {
         wal.append(persist);
         origins.note(persist.entries());
         token = persist.token();

@@ -11,6 +11,7 @@ import io.cairn.consensusraft.wire.ChangeFormat;
 import io.cairn.consensusraft.wire.PeerMessage;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
@@ -96,14 +97,14 @@ public final class ProposalForwarder {
   }
 
   private boolean windowOpen() {
-    return windowCount < WINDOW_COUNT && windowBytes < WINDOW_BYTES;
+    return windowCount < Scale.count(WINDOW_COUNT) && windowBytes < WINDOW_BYTES;
   }
 
   private PeerMessage.Forward next(Deque<PendingProposal> waiting) {
     long first = nextSequence;
     List<PeerMessage.Item> items = new ArrayList<>();
     for (long bytes = 0;
-        bytes < FORWARD_BYTES && items.size() < FORWARD_COUNT && windowOpen();
+        bytes < FORWARD_BYTES && items.size() < Scale.count(FORWARD_COUNT) && windowOpen();
         bytes += items.getLast().payload().length()) {
       PendingProposal proposal = waiting.pollFirst();
       if (proposal == null) {

@@ -3,6 +3,7 @@ package io.cairn.consensusraft.snapshot;
 
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -70,7 +71,7 @@ final class OutgoingTransfer {
   /** Whether the next part has to wait until the receiver has acknowledged some. */
   boolean isFull() {
     return unanswered.size() >= StateSender.UNANSWERED_MAX
-        || unansweredBytes >= StateSender.UNANSWERED_BYTES_MAX;
+        || unansweredBytes >= Scale.bytes(StateSender.UNANSWERED_BYTES_MAX);
   }
 
   /** The frames to send again after a timeout. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wal;
 
+import io.cairn.spi.environment.Scale;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -42,7 +43,7 @@ final class RunIndex {
     if (last == null
         || last.closed
         || last.position.sequence() != batch.sequence()
-        || batch.offset() - last.position.offset() > RUN_BYTES) {
+        || batch.offset() - last.position.offset() > Scale.bytes(RUN_BYTES)) {
       last = new Run(batch, index);
       runs.addLast(last);
     }

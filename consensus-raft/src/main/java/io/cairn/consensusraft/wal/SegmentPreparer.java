@@ -7,6 +7,7 @@ import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -230,8 +231,9 @@ final class SegmentPreparer {
 
   private static void zero(DiskFile file, int length) throws IOException {
     ByteBuffer zeros = ZEROS.duplicate();
-    for (int at = 0; at < length; at += CHUNK_BYTES) {
-      zeros.clear().limit(Math.min(CHUNK_BYTES, length - at));
+    int chunkBytes = Scale.bytes(CHUNK_BYTES);
+    for (int at = 0; at < length; at += chunkBytes) {
+      zeros.clear().limit(Math.min(chunkBytes, length - at));
       file.write(at, zeros);
       file.sync();
     }

@@ -11,6 +11,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ public final class Wal implements AutoCloseable {
   private final WalOptions options;
   private final WalIdentity identity;
   private final SegmentPreparer preparer;
-  private final BatchWriter writer = new BatchWriter(INITIAL_BUFFER_BYTES);
+  private final BatchWriter writer = new BatchWriter(Scale.bytes(INITIAL_BUFFER_BYTES));
   private final RunIndex runs;
   private RecoveredLog recovered;
 
@@ -379,7 +380,7 @@ public final class Wal implements AutoCloseable {
     if (batchOpen
         && (replaces
             || offset + writer.size() + size > options.segmentBytes()
-            || writer.size() + size > BUFFER_BYTES)) {
+            || writer.size() + size > Scale.bytes(BUFFER_BYTES))) {
       write();
     }
     if (!batchOpen) {

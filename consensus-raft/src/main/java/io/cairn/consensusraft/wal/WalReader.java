@@ -4,6 +4,7 @@ package io.cairn.consensusraft.wal;
 import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +61,7 @@ final class WalReader {
   /** Reads the valid batches of one piece; returns where the first other one begins. */
   private static long readBatches(Segment segment, long at, EntryCollector collector)
       throws IOException {
-    int length = (int) Math.min(PIECE_BYTES, segment.file().size() - at);
+    int length = (int) Math.min(Scale.bytes(PIECE_BYTES), segment.file().size() - at);
     ByteBuffer piece = read(segment, at, length);
     BatchReader reader = new BatchReader(segment.salt(), piece, at);
     int next = 0;

@@ -7,6 +7,7 @@ import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -272,7 +273,7 @@ public final class Compactor {
     do {
       long before = current.dropped();
       long pieceBegunNanos = metrics.begun();
-      more = state.trim(current, PIECE);
+      more = state.trim(current, Scale.count(PIECE));
       metrics.paused(pieceBegunNanos);
       allowance -= current.dropped() - before;
       piecesLeft--;
@@ -303,7 +304,8 @@ public final class Compactor {
     revisionSeen = revision;
     quietPauses = written > 0 ? 0 : quietPauses + 1;
     boolean alone = quietPauses > QUIET_PAUSES;
-    allowance = alone ? 0 : Math.min(PIECE, allowance + Math.max(freedMin, written * 5 / 4));
+    allowance =
+        alone ? 0 : Math.min(Scale.count(PIECE), allowance + Math.max(freedMin, written * 5 / 4));
     return alone;
   }
 

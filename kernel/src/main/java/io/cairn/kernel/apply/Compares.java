@@ -5,6 +5,7 @@ import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.KeyRecord;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.KeyValueFormat;
@@ -107,7 +108,7 @@ public final class Compares {
           return false;
         }
       }
-      atOnce = Math.min(READ_AT_ONCE, 2 * atOnce);
+      atOnce = Math.min(Scale.count(READ_AT_ONCE), 2 * atOnce);
     }
     return true;
   }

@@ -14,6 +14,7 @@ import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.RecordReader;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
@@ -288,7 +289,9 @@ public final class KeySpace {
     List<Bytes> keys = new ArrayList<>();
     IndexCursor cursor = index.scan(range, IndexReader.LATEST);
     long bytes = 0;
-    while (keys.size() < DELETED_AT_ONCE && bytes < DELETED_AT_ONCE_BYTES && cursor.next()) {
+    while (keys.size() < Scale.count(DELETED_AT_ONCE)
+        && bytes < DELETED_AT_ONCE_BYTES
+        && cursor.next()) {
       Bytes key = cursor.key();
       keys.add(key);
       bytes += key.length();
@@ -301,12 +304,13 @@ public final class KeySpace {
    * because a lease may have more keys than fit into the heap.
    */
   void deleteLeased(long lease) {
-    List<Bytes> keys = index.takeLeased(lease, DELETED_AT_ONCE, DELETED_AT_ONCE_BYTES);
+    int atOnce = Scale.count(DELETED_AT_ONCE);
+    List<Bytes> keys = index.takeLeased(lease, atOnce, DELETED_AT_ONCE_BYTES);
     while (!keys.isEmpty()) {
       for (Bytes key : keys) {
         InvariantViolation.check(delete(key), "a key that is attached to a lease exists");
       }
-      keys = index.takeLeased(lease, DELETED_AT_ONCE, DELETED_AT_ONCE_BYTES);
+      keys = index.takeLeased(lease, atOnce, DELETED_AT_ONCE_BYTES);
     }
   }
 
@@ -355,8 +359,9 @@ public final class KeySpace {
 
     @Override
     public boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-      for (int from = 0; from < count; from += READ_AT_ONCE) {
-        int to = Math.min(count, from + READ_AT_ONCE);
+      int atOnce = Scale.count(READ_AT_ONCE);
+      for (int from = 0; from < count; from += atOnce) {
+        int to = Math.min(count, from + atOnce);
         @Nullable Bytes[] found = new Bytes[to - from];
         KeySpace.this.fetch(
             Arrays.copyOfRange(mains, from, to),

@@ -3,6 +3,7 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;
@@ -157,7 +158,7 @@ public final class IndexWriter implements IndexReader {
    * IndexCompaction#step} does the work. One compaction at a time, and each has to be finished.
    */
   public IndexCompaction compaction(long compactRevision) {
-    return compaction(compactRevision, IndexCompaction.LONG);
+    return compaction(compactRevision, Scale.count(IndexCompaction.LONG));
   }
 
   /** As above with another bound for chains that are compacted at once, for tests. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -51,7 +52,7 @@ final class LoadRun {
   private int[] otherOrder = {};
 
   boolean isFull(int nextKey) {
-    return count == RECORDS_MAX || (count > 0 && keyBytes + nextKey > KEY_BYTES_MAX);
+    return count == Scale.count(RECORDS_MAX) || (count > 0 && keyBytes + nextKey > KEY_BYTES_MAX);
   }
 
   void add(Bytes key, long createRevision, long main, int subRevision, long puts, long attachedTo) {

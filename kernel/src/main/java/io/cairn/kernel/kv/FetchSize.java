@@ -2,6 +2,7 @@
 package io.cairn.kernel.kv;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 
 /**
  * How many records one read fetches at a time.
@@ -26,14 +27,15 @@ final class FetchSize {
 
   /** What a fetch of {@code records} may take from the engine. */
   static long bytesMax(int records) {
-    return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * BYTES_WANTED;
+    return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * Scale.bytes(BYTES_WANTED);
   }
 
   /** The records of the next fetch, which need not have more than {@code bytes}. */
   int next(long bytes) {
     return recordBytes == 0
         ? RECORDS_MIN
-        : Math.clamp(Math.ceilDiv(Math.min(bytes, BYTES_WANTED), recordBytes), 1, recordsMax);
+        : Math.clamp(
+            Math.ceilDiv(Math.min(bytes, Scale.bytes(BYTES_WANTED)), recordBytes), 1, recordsMax);
   }
 
   void fetched(int records, long bytes) {

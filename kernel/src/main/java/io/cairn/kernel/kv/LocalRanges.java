@@ -4,6 +4,7 @@ package io.cairn.kernel.kv;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.range.RangeReader;
 import io.cairn.kernel.state.StateView;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.ResponseHeader;
@@ -26,7 +27,7 @@ final class LocalRanges {
     if (records.isShort() && !request.range().isSingle()) {
       // Counting the keys of an older revision takes a scan, so even finding the length may take
       // long.
-      if (at != IndexReader.LATEST || read.keysMax() > ReadExecutor.SHORT_KEYS) {
+      if (at != IndexReader.LATEST || read.keysMax() > Scale.count(ReadExecutor.SHORT_KEYS)) {
         return null;
       }
     }

@@ -8,6 +8,7 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -114,7 +115,7 @@ final class RangePages implements RangeStream {
       at = ReadRevision.of(Objects.requireNonNull(pin), view.state());
     }
     long keys = Math.min(from.partKeys(), from.left());
-    if (records.isShort() && keys > ReadExecutor.SHORT_KEYS) {
+    if (records.isShort() && keys > Scale.count(ReadExecutor.SHORT_KEYS)) {
       return null;
     }
     if (request.countOnly()) {

@@ -10,6 +10,7 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -244,7 +245,7 @@ final class ReadExecutor {
           return false;
         }
         bytes += record.length();
-        if (bytes > SHORT_BYTES && count > 1) {
+        if (bytes > Scale.bytes(SHORT_BYTES) && count > 1) {
           return false;
         }
         into[i] = record;

@@ -7,6 +7,7 @@ import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.Operation;
@@ -49,7 +50,7 @@ final class ReadOnlyTxn {
 
   /** Executes the transaction; null if the records gave up. */
   @Nullable TxnResult run(ResponseHeader header) {
-    if (records.isShort() && comparedKeys() > ReadExecutor.SHORT_KEYS) {
+    if (records.isShort() && comparedKeys() > Scale.count(ReadExecutor.SHORT_KEYS)) {
       return null;
     }
     boolean succeeded;

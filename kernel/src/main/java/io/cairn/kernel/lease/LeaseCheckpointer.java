@@ -6,6 +6,7 @@ import io.cairn.kernel.command.Command.LeaseCheckpoint.Remaining;
 import io.cairn.kernel.request.Proposer;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ final class LeaseCheckpointer {
   private final Proposer proposer;
   private final Scheduler scheduler;
   private final Lane lane;
+  private final long intervalNanos = Scale.nanos(INTERVAL_SECONDS * NANOS_PER_SECOND);
   // At most the ids of all leases; a thousand of them are taken per second.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
@@ -44,7 +46,7 @@ final class LeaseCheckpointer {
   }
 
   void start() {
-    next = scheduler.after(INTERVAL_SECONDS * NANOS_PER_SECOND, lane, this::begin);
+    next = scheduler.after(intervalNanos, lane, this::begin);
   }
 
   void stop() {
@@ -66,11 +68,11 @@ final class LeaseCheckpointer {
       backlog.clear();
     }
     List<Long> ids = new ArrayList<>();
-    while (ids.size() < LEASES_PER_ENTRY && !backlog.isEmpty()) {
+    while (ids.size() < Scale.count(LEASES_PER_ENTRY) && !backlog.isEmpty()) {
       ids.add(backlog.remove());
     }
     // A renewal after this point reverts the checkpoint, on this lane, and so behind it in the log.
-    List<Remaining> leases = clock.note(ids, INTERVAL_SECONDS);
+    List<Remaining> leases = clock.note(ids, intervalNanos / NANOS_PER_SECOND);
     if (!leases.isEmpty()) {
       // If the proposal fails, the next checkpoint follows in five minutes.
       var _ = proposer.propose(new Command.LeaseCheckpoint(leases));

@@ -4,6 +4,7 @@ package io.cairn.kernel.lease;
 import io.cairn.kernel.command.Command.LeaseCheckpoint.Remaining;
 import io.cairn.kernel.command.Command.LeaseRevoke;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import java.util.ArrayList;
@@ -132,7 +133,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
         long left = lease.remainingSeconds() > 0 ? lease.remainingSeconds() : lease.ttlSeconds();
         all.add(new Deadline(lease, after(now, left) + extensionMillis));
       }
-      if (all.size() >= SPREAD_FROM) {
+      if (all.size() >= Scale.count(SPREAD_FROM)) {
         spread(all);
       }
       for (Deadline deadline : all) {
@@ -145,9 +146,10 @@ final class LeaseClock implements LeaseRegistry.Listener {
   /** Delays deadlines until no second has more than {@link #EXPIRIES_PER_SECOND} of them. */
   private static void spread(List<Deadline> all) {
     all.sort(Comparator.<Deadline>comparingLong(d -> d.atMillis).thenComparingLong(d -> d.id));
-    for (int i = EXPIRIES_PER_SECOND; i < all.size(); i++) {
+    int perSecond = Scale.count(EXPIRIES_PER_SECOND);
+    for (int i = perSecond; i < all.size(); i++) {
       Deadline deadline = all.get(i);
-      long earliest = all.get(i - EXPIRIES_PER_SECOND).atMillis + 1000;
+      long earliest = all.get(i - perSecond).atMillis + 1000;
       deadline.atMillis = Math.max(deadline.atMillis, earliest);
     }
   }
@@ -192,7 +194,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
       // Its check stays in the heap until its time; see due. A client that grants and revokes long
       // leases in a loop would fill the heap, so stale checks are removed when they outnumber the
       // leases.
-      if (checks.size() > 2 * deadlines.size() + SPREAD_FROM) {
+      if (checks.size() > 2 * deadlines.size() + Scale.count(SPREAD_FROM)) {
         checks.removeIf(check -> deadlines.get(check.deadline().id) != check.deadline());
       }
     }

@@ -6,6 +6,7 @@ import io.cairn.kernel.request.Proposer;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Probe;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.store.HeaderResult;
 import java.util.ArrayDeque;
@@ -94,13 +95,13 @@ final class LeaseExpiry {
       backlog.clear();
       backlogTerm = term;
     }
-    List<Long> due = clock.takeDue(LEASES_PER_PASS - backlog.size(), retryMillis);
+    List<Long> due = clock.takeDue(Scale.count(LEASES_PER_PASS) - backlog.size(), retryMillis);
     backlog.addAll(due);
     propose();
   }
 
   private void propose() {
-    while (outstanding < OUTSTANDING_MAX) {
+    while (outstanding < Scale.count(OUTSTANDING_MAX)) {
       @Nullable Long id = backlog.poll();
       if (id == null) {
         return;

@@ -4,6 +4,7 @@ package io.cairn.kernel.lease;
 import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
@@ -57,7 +58,7 @@ public final class LeasePermissions {
     if (isWriter(access, identity, lease)) {
       return true;
     }
-    int[] left = {SHORT_KEYS};
+    int[] left = {Scale.count(SHORT_KEYS)};
     Predicate<Predicate<Bytes>> few =
         test -> attached.allMatch(lease, key -> left[0]-- > 0 && test.test(key));
     return rejectionFor(access, identity, few, Access.Write::new) == null && left[0] >= 0;

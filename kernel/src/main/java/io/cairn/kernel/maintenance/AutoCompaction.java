@@ -11,6 +11,7 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -215,7 +216,7 @@ public final class AutoCompaction {
 
     @Override
     public long intervalNanos() {
-      return FIVE_MINUTES_NANOS;
+      return Scale.nanos(FIVE_MINUTES_NANOS);
     }
 
     @Override

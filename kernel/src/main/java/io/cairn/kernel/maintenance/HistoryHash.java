@@ -8,6 +8,7 @@ import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
@@ -120,7 +121,7 @@ final class HistoryHash implements EngineScan<Outcome> {
 
   private Progress<Outcome> step(@Nullable IndexView index) {
     long bytes = 0;
-    for (int i = 0; i < STEP_RECORDS && bytes < STEP_BYTES; i++) {
+    for (int i = 0; i < Scale.count(STEP_RECORDS) && bytes < STEP_BYTES; i++) {
       if (!records.next()) {
         return new Progress.Done<>(new Outcome(hasher.hash(), floor, revision));
       }

@@ -5,6 +5,7 @@ import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.KeyRecord;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
@@ -107,7 +108,7 @@ public final class RangeReader {
    * @return null if {@code source} gave up
    */
   public @Nullable RangeResult readPart(ResponseHeader header, RecordSource source) {
-    Collector out = new Collector(source, (int) Math.min(limit, CHUNK));
+    Collector out = new Collector(source, (int) Math.min(limit, Scale.count(CHUNK)));
     IndexCursor cursor = index.scan(range, revision);
     boolean more = cursor.next();
     while (more && out.size < limit) {
@@ -126,7 +127,7 @@ public final class RangeReader {
    * @return null if {@code source} gave up
    */
   public @Nullable List<Bytes> readSome(RecordSource source, long bytesMin) {
-    Collector out = new Collector(source, (int) Math.min(limit, CHUNK));
+    Collector out = new Collector(source, (int) Math.min(limit, Scale.count(CHUNK)));
     IndexCursor cursor = index.scan(range, revision);
     out.bytesMin = bytesMin;
     while (out.size < limit && out.bytes < bytesMin && cursor.next()) {
@@ -314,7 +315,7 @@ public final class RangeReader {
 
     Collector(RecordSource source, int expected) {
       this.source = source;
-      int chunk = fromIndex ? 0 : Math.max(1, Math.min(CHUNK, expected));
+      int chunk = fromIndex ? 0 : Math.max(1, Math.min(Scale.count(CHUNK), expected));
       this.kvs = new ArrayList<>(expected);
       this.mains = new long[chunk];
       this.subs = new int[chunk];

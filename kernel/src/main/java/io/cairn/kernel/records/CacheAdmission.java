@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,7 +43,7 @@ final class CacheAdmission {
   /** Notes that a record has come from the engine, and returns whether to keep it. */
   boolean admits(long main, int sub, int length) {
     long hash = mix(mix(main) + sub);
-    if ((hash & (SAMPLE_BYTES - 1)) < length && isRepeat(hash)) {
+    if ((hash & (Scale.bytes(SAMPLE_BYTES) - 1)) < length && isRepeat(hash)) {
       creditBytes.updateAndGet(credit -> Math.min(CREDIT_BYTES_MAX, credit + REPEAT_CREDIT_BYTES));
     }
     return creditBytes.get() > 0 && creditBytes.getAndAdd(-length) > 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -25,7 +26,7 @@ final class CacheSegment implements AutoCloseable {
 
   private final Arena arena = Arena.ofShared();
   private final ByteBuffer bytes =
-      arena.allocate(BYTES, Long.BYTES).asByteBuffer().order(ByteOrder.nativeOrder());
+      arena.allocate(Scale.bytes(BYTES), Long.BYTES).asByteBuffer().order(ByteOrder.nativeOrder());
 
   private int number;
   private int used;
@@ -66,7 +67,7 @@ final class CacheSegment implements AutoCloseable {
   }
 
   boolean hasRoom(int size) {
-    return used + size <= BYTES;
+    return used + size <= bytes.capacity();
   }
 
   /** When the last record was written. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayDeque;
@@ -253,7 +254,7 @@ final class CacheShard implements AutoCloseable {
   }
 
   private static long bytesOf(int segments, int slots) {
-    return (long) segments * CacheSegment.BYTES + ShardTable.bytesOf(slots);
+    return (long) segments * Scale.bytes(CacheSegment.BYTES) + ShardTable.bytesOf(slots);
   }
 
   private CacheSegment segmentOf(int place) {

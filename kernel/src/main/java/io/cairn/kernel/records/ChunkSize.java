@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.spi.environment.Scale;
+
 /**
  * The lengths of the arrays that hold records.
  *
@@ -24,7 +26,7 @@ final class ChunkSize {
 
   /** The usual length, or less where several chunks would not fit into {@code budgetBytes}. */
   static int within(long budgetBytes) {
-    int length = Math.clamp(budgetBytes / 4, LEAST, USUAL);
+    int length = Math.clamp(budgetBytes / 4, Scale.bytes(LEAST), USUAL);
     // An array of more than half a region takes a whole one.
     return length > REGION / 2 - HEADER ? USUAL : length;
   }

@@ -3,6 +3,7 @@ package io.cairn.kernel.records;
 
 import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -63,9 +64,9 @@ public final class SecondaryCache implements AutoCloseable {
     this.scheduler = scheduler;
     this.lane = lane;
     this.time = time;
-    this.admission = new CacheAdmission(time, IDLE_NANOS);
+    this.admission = new CacheAdmission(time, Scale.nanos(IDLE_NANOS));
     this.supply = new SegmentSupply(scheduler, lane, time);
-    Arrays.setAll(shards, _ -> new CacheShard(supply, IDLE_NANOS));
+    Arrays.setAll(shards, _ -> new CacheShard(supply, Scale.nanos(IDLE_NANOS)));
   }
 
   /** A copy of the record of a revision; null if it is not here. Never blocks. */
@@ -79,7 +80,8 @@ public final class SecondaryCache implements AutoCloseable {
    * @param mayEvict whether the record may displace others from a full cache
    */
   public void offer(long main, int sub, Bytes record, boolean mayEvict) {
-    if (record.length() > RECORD_BYTES_MAX || !admission.admits(main, sub, record.length())) {
+    if (record.length() > Scale.bytes(RECORD_BYTES_MAX)
+        || !admission.admits(main, sub, record.length())) {
       return;
     }
     if (!isWanted) {
@@ -121,7 +123,10 @@ public final class SecondaryCache implements AutoCloseable {
     isWanted = false;
     // The supply may hold its segments beside those of full shards.
     limitBytes =
-        isInUse ? Math.clamp(spare.limitBytes(bytes) - SegmentSupply.BYTES_MAX, 0, BYTES_MAX) : 0;
+        isInUse
+            ? Math.clamp(
+                spare.limitBytes(bytes) - Scale.bytes(SegmentSupply.BYTES_MAX), 0, BYTES_MAX)
+            : 0;
     tidy(isInUse);
   }
 

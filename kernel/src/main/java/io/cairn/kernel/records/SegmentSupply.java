@@ -2,6 +2,7 @@
 package io.cairn.kernel.records;
 
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -56,7 +57,7 @@ final class SegmentSupply implements AutoCloseable {
 
   /** The memory of the segments that are ready. */
   long bytes() {
-    return (long) ready.size() * CacheSegment.BYTES;
+    return (long) ready.size() * Scale.bytes(CacheSegment.BYTES);
   }
 
   /** Frees the segments that are ready, unless one was asked for since the last call. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.Arena;
@@ -101,7 +102,7 @@ public final class ValueCache implements AutoCloseable {
 
   /** An empty cache of at most {@code budgetBytes}, its table included, but at least 64 KiB. */
   public ValueCache(long budgetBytes) {
-    this.budgetBytes = Math.max(BUDGET_MIN, budgetBytes);
+    this.budgetBytes = Math.max(Scale.bytes(BUDGET_MIN), budgetBytes);
     this.chunkBytes = (int) Math.min(ChunkSize.USUAL, this.budgetBytes / 8);
     long chunksMax = this.budgetBytes / chunkBytes + 1;
     this.ring = new Chunk[Integer.highestOneBit((int) Math.min(chunksMax, 1 << 22)) * 2];

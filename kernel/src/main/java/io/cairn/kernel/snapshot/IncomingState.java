@@ -10,6 +10,7 @@ import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
@@ -129,7 +130,7 @@ final class IncomingState implements SnapshotSink {
     }
     stage = kind;
     bytesSinceBarrier += part.length();
-    if (bytesSinceBarrier >= BARRIER_BYTES) {
+    if (bytesSinceBarrier >= Scale.bytes(BARRIER_BYTES)) {
       engine.barrier();
       bytesSinceBarrier = 0;
     }
@@ -342,7 +343,7 @@ final class IncomingState implements SnapshotSink {
 
     void add(Bytes key) {
       batch.add(new Mutation.Delete(Tables.REVISIONS, key));
-      if (batch.size() == REMOVALS_MAX) {
+      if (batch.size() == Scale.count(REMOVALS_MAX)) {
         commit();
       }
     }

@@ -10,6 +10,7 @@ import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
@@ -240,7 +241,8 @@ final class OutgoingState implements SnapshotSource {
     PartWriter listed = new PartWriter(PartFormat.SURVIVORS);
     PartFormat.Keys keys = new PartFormat.Keys();
     boolean more = true;
-    for (long scanned = 0; more && scanned < SCAN_BYTES && listed.length() < partBytes; ) {
+    for (long scanned = 0;
+        more && scanned < Scale.bytes(SCAN_BYTES) && listed.length() < partBytes; ) {
       more = records.next();
       if (more) {
         Bytes key = records.key();

@@ -11,6 +11,7 @@ import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.state.StateStore;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;
@@ -45,7 +46,7 @@ final class StateBuilder implements AutoCloseable {
 
   /** Reads some of the records before {@code until}, all of which are there. */
   void readAhead(Bytes until) {
-    recovery.readAhead(until, READ_BYTES, check::add);
+    recovery.readAhead(until, Scale.bytes(READ_BYTES), check::add);
   }
 
   /**

@@ -16,6 +16,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;
@@ -76,7 +77,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
 
   @Override
   public SnapshotSource send(Bytes resumeFrom) {
-    return send(resumeFrom, OutgoingState.PART_BYTES);
+    return send(resumeFrom, Scale.bytes(OutgoingState.PART_BYTES));
   }
 
   /** Tests choose small parts. */

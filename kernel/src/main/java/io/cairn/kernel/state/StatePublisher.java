@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,7 +38,7 @@ public final class StatePublisher {
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
   // Guarded by `waiters`: their number at which to look next, twice what the last look has left.
-  private int lookAt = WAITERS_KEPT;
+  private int lookAt = Scale.count(WAITERS_KEPT);
   // Written under the lock of `waiters`, read without: publish sees a waiter that was added before
   // it looked, and a waiter that is added later looks at the state itself.
   private volatile boolean anyWaiters;
@@ -145,7 +146,7 @@ public final class StatePublisher {
     }
     List<Waiter> gone = new ArrayList<>();
     waiters.removeIf(waiter -> waiter.ended().getAsBoolean() && gone.add(waiter));
-    lookAt = Math.max(WAITERS_KEPT, 2 * waiters.size());
+    lookAt = Math.max(Scale.count(WAITERS_KEPT), 2 * waiters.size());
     return gone;
   }
 

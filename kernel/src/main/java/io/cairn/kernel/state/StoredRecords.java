@@ -5,6 +5,7 @@ import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.records.SecondaryCache;
 import io.cairn.kernel.records.ValueCache;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
@@ -157,7 +158,7 @@ public final class StoredRecords implements RecordReader {
    * read repeatedly get there after a few reads.
    */
   private boolean isWorthEvicting(int misses, int count) {
-    return misses < Math.max(SCAN_MISSES_MIN, count - count / 8)
+    return misses < Math.max(Scale.count(SCAN_MISSES_MIN), count - count / 8)
         || Math.floorMod(scans.getAndIncrement(), SCANS_PER_KEPT) == 0;
   }
 

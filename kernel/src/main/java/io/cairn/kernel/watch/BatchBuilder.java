@@ -4,6 +4,7 @@ package io.cairn.kernel.watch;
 import io.cairn.kernel.records.EventRuns;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,8 @@ final class BatchBuilder {
   private final MemberStatus memberStatus;
   private final boolean mayBlock;
   private final int recordsMax;
+  private final int revisionsMax = Scale.count(REVISIONS_MAX);
+  private final int bytesMax = Scale.bytes(BYTES_MAX);
   private final int fragmentBytes;
 
   private @Nullable Watcher watcher;
@@ -116,7 +119,7 @@ final class BatchBuilder {
       }
       long size = runs.bytes() + event.length();
       boolean cut = overhead + size >= cutBytes;
-      if (revisions > 0 && (cut || size > BYTES_MAX)) {
+      if (revisions > 0 && (cut || size > bytesMax)) {
         runs.rewind(before);
         return Step.ENOUGH;
       }
@@ -137,7 +140,7 @@ final class BatchBuilder {
       revision = main;
     }
     boolean full =
-        goesOn || revisions >= REVISIONS_MAX || runs.bytes() >= BYTES_MAX || looked >= recordsMax;
+        goesOn || revisions >= revisionsMax || runs.bytes() >= bytesMax || looked >= recordsMax;
     return full ? Step.ENOUGH : Step.MORE;
   }
 
@@ -181,8 +184,8 @@ final class BatchBuilder {
   /** The largest response that may be made of whole revisions without visiting their events. */
   long bytesMax(Watcher target) {
     return target.fragment
-        ? Math.min(BYTES_MAX, fragmentBytes - EventBytes.RESPONSE_SIZE_MAX)
-        : BYTES_MAX;
+        ? Math.min(bytesMax, fragmentBytes - EventBytes.RESPONSE_SIZE_MAX)
+        : bytesMax;
   }
 
   /** Returns the collected events; nothing may be added afterwards. */

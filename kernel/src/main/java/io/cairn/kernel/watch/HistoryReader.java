@@ -8,6 +8,7 @@ import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateView;
 import io.cairn.kernel.watch.BatchBuilder.Step;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
@@ -110,7 +111,8 @@ final class HistoryReader {
       watchBatch = fill(new RecentEvents(cursor), to, builder);
     } else {
       long last = Math.min(to, view.firstRevision() - 1);
-      try (StoredEvents events = stored(watcher, from, fromSub, last, INDEX_STEPS_MAX)) {
+      try (StoredEvents events =
+          stored(watcher, from, fromSub, last, Scale.count(INDEX_STEPS_MAX))) {
         // A compact revision is published before records are deleted. So if it is still below the
         // view's revisions, the view is complete.
         long compactRevision = compactRevision();

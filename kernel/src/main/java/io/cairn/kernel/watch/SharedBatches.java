@@ -3,6 +3,7 @@ package io.cairn.kernel.watch;
 
 import io.cairn.kernel.watch.CatchUp.Reading;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -84,7 +85,7 @@ final class SharedBatches {
     Entry entry = new Entry(wanted.watcher().selection, wanted.from(), inOneArray(batch));
     entries.add(entry);
     bytes += entry.bytes();
-    while (bytes > bytesMax || entries.size() > BATCHES_MAX) {
+    while (bytes > bytesMax || entries.size() > Scale.count(BATCHES_MAX)) {
       bytes -= entries.remove().bytes();
     }
     return entry.batch;

@@ -5,6 +5,7 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
@@ -142,7 +143,7 @@ final class StreamDelivery {
    * @throws StoreException if the caller has lost all its rights
    */
   @Nullable WatchMessage next() {
-    for (int visited = 0; visited < IDLE_WATCHERS_MAX; visited++) {
+    for (int visited = 0; visited < Scale.count(IDLE_WATCHERS_MAX); visited++) {
       if (inbox.isSignalled()) {
         takeSignals();
       }
@@ -238,7 +239,7 @@ final class StreamDelivery {
       long to = Math.min(statePublisher.state().revision(), limit);
       watchBatch = historyReader.inMemory(watcher, to, builder);
     } else if (watcher.next <= stock.to()) {
-      boolean here = stock.to() - watcher.next < REVISIONS_HERE_MAX;
+      boolean here = stock.to() - watcher.next < Scale.count(REVISIONS_HERE_MAX);
       watchBatch = here ? historyReader.inMemory(watcher, stock.to(), builder) : null;
     } else if (stock.noted().length > 0) {
       watchBatch = historyReader.inMemory(watcher, stock.noted(), builder);

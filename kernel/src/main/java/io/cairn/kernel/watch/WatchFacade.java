@@ -7,6 +7,7 @@ import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.RecordReader;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
@@ -76,7 +77,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
             scheduler,
             historyReader,
             flushed,
-            builder(true, CatchUp.RECORDS_PER_TURN),
+            builder(true, Scale.count(CatchUp.RECORDS_PER_TURN)),
             options.catchUpBytes());
     this.hub = new WatchHub(statePublisher, memberStatus, callers, scheduler, rng, options);
   }
@@ -106,7 +107,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
             callers,
             historyReader,
             catchUp,
-            builder(false, RECORDS_PER_RESPONSE),
+            builder(false, Scale.count(RECORDS_PER_RESPONSE)),
             caller,
             wake);
     if (!hub.open(stream)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.WatchRequest;
@@ -120,7 +121,7 @@ final class Watcher {
       return false;
     }
     newestNoted = revision;
-    if (notedCount == NOTED_MAX) {
+    if (notedCount == Scale.count(NOTED_MAX)) {
       forgottenFrom = notedAt(0);
       clearNoted();
       return true;

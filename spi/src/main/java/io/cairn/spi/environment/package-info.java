@@ -25,6 +25,8 @@
  *   <li>X6 {@link Disk#list} is sorted.
  *   <li>X7 A {@link Probe} answers false in production; a test may let the code take an unlikely
  *       but legal choice.
+ *   <li>X8 {@link Scale} changes no constant in production; a simulation may reduce the sizes of
+ *       batches and long periods on its own thread.
  * </ul>
  *
  * <p>Start reading at {@link Scheduler}.

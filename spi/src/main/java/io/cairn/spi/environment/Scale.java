@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.environment;
+
+import java.util.function.Supplier;
+
+/**
+ * Reduces sizes and periods that are constants, so that a simulation with little data and time
+ * reaches them (X8).
+ *
+ * <p>Code that works in batches passes its constant through {@link #count}, {@link #bytes} or
+ * {@link #nanos}. In production these methods return their argument. They never reverse the order
+ * of two constants of the same kind. A constant that decides the result of a request, such as a
+ * limit that causes a refusal, must not be scaled.
+ *
+ * @param countMax the largest number of items in a batch
+ * @param bytesDivisor the divisor of sizes; a power of two, so that powers of two remain so
+ * @param timeDivisor the divisor of periods
+ */
+public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
+  /** The scale of production, which changes nothing. */
+  public static final Scale FULL = new Scale(Integer.MAX_VALUE, 1, 1);
+
+  private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
+
+  // Spares production the look-up. Only a thread that has set it depends on seeing it.
+  private static boolean isUsed;
+
+  /** Checks the ranges. */
+  public Scale {
+    if (countMax < 1
+        || bytesDivisor < 1
+        || Integer.bitCount(bytesDivisor) != 1
+        || timeDivisor < 1) {
+      throw new IllegalArgumentException(
+          "a scale needs a positive count, a power of two and a positive divisor, not %d, %d and %d"
+              .formatted(countMax, bytesDivisor, timeDivisor));
+    }
+  }
+
+  /** Runs {@code work} at this scale. Other threads are not affected. */
+  public <T> T call(Supplier<T> work) {
+    isUsed = true;
+    return ScopedValue.where(CURRENT, this).call(work::get);
+  }
+
+  /** The number of items to use for a batch that has {@code usual} items in production. */
+  public static int count(int usual) {
+    return isUsed ? Math.min(usual, CURRENT.orElse(FULL).countMax) : usual;
+  }
+
+  /** The size to use for one that is {@code usual} bytes in production; at least 1. */
+  public static int bytes(int usual) {
+    return (int) bytes((long) usual);
+  }
+
+  /** The size to use for one that is {@code usual} bytes in production; at least 1. */
+  public static long bytes(long usual) {
+    return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).bytesDivisor) : usual;
+  }
+
+  /** The period to use for one that is {@code usual} nanoseconds in production. */
+  public static long nanos(long usual) {
+    return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).timeDivisor) : usual;
+  }
+}
