@@ -3,7 +3,10 @@ package io.cairn.apigrpc;
 
 import io.cairn.grpctls.ServerSockets;
 import io.cairn.grpctls.TlsGate;
+import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.tls.ListenAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -19,15 +22,29 @@ import java.util.function.Function;
 final class ClientListener {
   private static final int BACKLOG = 1024;
 
+  /** The heap that an idle connection takes: channel, handlers and a full header table. */
+  private static final int PLAIN_BYTES = 4 << 10;
+
+  /** The heap that an idle connection takes if it uses TLS. */
+  private static final int TLS_BYTES = 12 << 10;
+
   private final EventLoops loops;
   private final TlsGate gate;
+  private final ClientMemory memory;
   private final ConnectionLimiter limiter;
   private final ServerSockets sockets;
 
-  ClientListener(EventLoops loops, TlsGate gate, ConnectionLimiter limiter, ServerSockets sockets) {
+  ClientListener(
+      EventLoops loops,
+      TlsGate gate,
+      ClientMemory memory,
+      int connectionsMax,
+      ServerSockets sockets,
+      EventLog log) {
     this.loops = loops;
     this.gate = gate;
-    this.limiter = limiter;
+    this.memory = memory;
+    this.limiter = new ConnectionLimiter(connectionsMax, memory, loops.acceptors().next(), log);
     this.sockets = sockets;
   }
 
@@ -47,12 +64,19 @@ final class ClientListener {
             protocol.apply(connection).forEach(connection.pipeline()::addLast);
           }
         };
+    int fixedBytes = address.security().offersTls() ? TLS_BYTES : PLAIN_BYTES;
     ServerBootstrap listener =
         new ServerBootstrap()
             .group(loops.acceptors(), loops.workers())
-            .channelFactory(() -> limiter.limit(loops.newListener(address)))
+            .channelFactory(() -> limiter.limit(loops.newListener(address), fixedBytes))
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .childOption(ChannelOption.ALLOCATOR, Http2Handler.ALLOCATOR);
-    return sockets.bind(address, listener, _ -> gate.before(served, address.security()));
+    return sockets.bind(
+        address,
+        listener,
+        connection -> {
+          ConnectionMemory.open(connection, memory, fixedBytes);
+          return gate.before(served, address.security());
+        });
   }
 }

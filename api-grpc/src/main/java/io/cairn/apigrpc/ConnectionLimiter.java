@@ -5,56 +5,83 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.memory.MemoryAccount;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
+import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the connections of clients, for all listeners together.
+ * Limits the number of client connections, for all listeners together.
  *
- * <p>Each connection takes a file descriptor, and a process without free descriptors cannot write
- * its files. At the bound no listener accepts: further clients wait in the operating system's queue
- * until a connection closes.
+ * <p>Each connection takes a file descriptor and a fixed amount of memory. A process without free
+ * descriptors cannot write its files, and idle connections must leave memory for requests. At
+ * either limit the listeners stop accepting, and further clients wait in the operating system's
+ * queue. Connections that have been idle for {@link #IDLE_MILLIS} are then closed to make room.
  */
 @OnLane("thread that accepts connections")
 final class ConnectionLimiter {
+  static final long IDLE_MILLIS = 10_000;
+
+  private static final long SWEEP_MILLIS = 250;
+
+  /** One sweep closes at most this part of the connections. */
+  private static final int SWEEP_DIVISOR = 16;
+
   private final int connectionsMax;
+  private final ClientMemory memory;
   private final EventLoop acceptor;
   private final EventLog log;
   private final List<Channel> listeners = new ArrayList<>();
   private int connections;
+  private long bytes;
   private boolean isReported;
 
+  /** Closes idle connections; null while the listeners accept. */
+  private @Nullable Future<?> sweep;
+
   /** The listeners run on {@code acceptor}. */
-  ConnectionLimiter(int connectionsMax, EventLoop acceptor, EventLog log) {
+  ConnectionLimiter(int connectionsMax, ClientMemory memory, EventLoop acceptor, EventLog log) {
     this.connectionsMax = connectionsMax;
+    this.memory = memory;
     this.acceptor = acceptor;
     this.log = log;
   }
 
-  /** Counts the connections that {@code listener}, which is not yet bound, will accept. */
-  ServerChannel limit(ServerChannel listener) {
-    listener.pipeline().addLast(new Counter());
+  /**
+   * Counts the connections that {@code listener}, which is not yet bound, will accept.
+   *
+   * @param fixedBytes the memory of each of them
+   */
+  ServerChannel limit(ServerChannel listener, int fixedBytes) {
+    listener.pipeline().addLast(new Counter(fixedBytes + MemoryAccount.SPARE_BYTES));
     return listener;
   }
 
-  private void opened(Channel connection) {
-    connections++;
-    var _ = connection.closeFuture().addListener(_ -> onAcceptor(this::closed));
-    if (connections >= connectionsMax) {
+  private void count(int change, int bytesEach) {
+    connections += change;
+    bytes += (long) change * bytesEach;
+    boolean isFull = connections >= connectionsMax || bytes >= memory.capacity() * 3 / 4;
+    if (isFull && sweep == null) {
       listeners.forEach(listener -> listener.config().setAutoRead(false));
+      sweep =
+          acceptor.scheduleWithFixedDelay(
+              () -> memory.evictIdle(Math.ceilDiv(connections, SWEEP_DIVISOR), IDLE_MILLIS),
+              SWEEP_MILLIS,
+              SWEEP_MILLIS,
+              TimeUnit.MILLISECONDS);
       report();
-    }
-  }
-
-  private void closed() {
-    connections--;
-    if (connections == connectionsMax - 1) {
+    } else if (!isFull && sweep != null) {
+      sweep.cancel(false);
+      sweep = null;
       listeners.forEach(listener -> listener.config().setAutoRead(true));
     }
   }
@@ -63,9 +90,11 @@ final class ConnectionLimiter {
     if (!isReported) {
       isReported = true;
       log.warn(
-          "clients have as many connections as the limit of open files leaves room for; further"
-              + " ones wait until a connection closes. Raise the limit: LimitNOFILE= in the unit of"
-              + " systemd, or ulimit -n",
+          "the limit of client connections is reached, so new connections wait and idle ones are"
+              + " closed; raise "
+              + (connections >= connectionsMax
+                  ? "the limit of open files (LimitNOFILE= in the systemd unit, or ulimit -n)"
+                  : "--memory-budget"),
           field("connections", connections));
     }
   }
@@ -83,6 +112,12 @@ final class ConnectionLimiter {
 
   /** Precedes the handler that passes a new connection to its event loop. */
   private final class Counter extends ChannelInboundHandlerAdapter {
+    private final int bytesEach;
+
+    Counter(int bytesEach) {
+      this.bytesEach = bytesEach;
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
       listeners.add(context.channel());
@@ -90,7 +125,11 @@ final class ConnectionLimiter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object connection) {
-      opened((Channel) connection);
+      count(1, bytesEach);
+      var _ =
+          ((Channel) connection)
+              .closeFuture()
+              .addListener(_ -> onAcceptor(() -> count(-1, bytesEach)));
       context.fireChannelRead(connection);
     }
   }

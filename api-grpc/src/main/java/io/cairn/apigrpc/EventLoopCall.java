@@ -4,6 +4,7 @@ package io.cairn.apigrpc;
 import io.cairn.apigrpc.wire.MalformedMessage;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -358,6 +359,12 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     }
     String host = address.getAddress().getHostAddress();
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+  }
+
+  @Override
+  public final MemoryAccount memory() {
+    return Objects.requireNonNullElse(
+        call.getAttributes().get(RequestMetadata.MEMORY), MemoryAccount.UNLIMITED);
   }
 
   @Override

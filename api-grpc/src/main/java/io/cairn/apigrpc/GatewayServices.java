@@ -5,9 +5,11 @@ import io.cairn.apigrpc.wire.KvRequests;
 import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
@@ -51,6 +53,11 @@ public final class GatewayServices {
             .unary("Range", KvRequests::range, store.kv()::range, Replies::range)
             .build());
     this.methods = new MethodTable(all);
+  }
+
+  /** The attribute of a call that names the memory account of its connection. */
+  public static Attributes.Key<MemoryAccount> memoryKey() {
+    return RequestMetadata.MEMORY;
   }
 
   /** The store itself, for requests outside etcd's API. */

@@ -3,6 +3,7 @@ package io.cairn.apigrpc;
 
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.grpctls.TlsGate;
+import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Endpoint;
 import io.cairn.http2.ErrorCode;
 import io.cairn.http2.HeaderBlock;
@@ -11,6 +12,7 @@ import io.cairn.http2.Http2Stream;
 import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -21,6 +23,9 @@ import java.util.List;
 /** The connection of a gRPC client: begins a call for each HTTP/2 stream. */
 @OnLane("event loop of the connection")
 final class GrpcConnection implements Endpoint.Server {
+  private static final HeaderBlock NO_MEMORY =
+      GrpcHeaders.trailersOnly(StatusMapping.of(new Reason.ClientMemoryExhausted()));
+
   private final MethodTable methods;
   private final CallEnvironment environment;
   private final CallDeadlines deadlines;
@@ -34,6 +39,7 @@ final class GrpcConnection implements Endpoint.Server {
         Attributes.newBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
             .set(RequestMetadata.IDENTITY, TlsGate.identityOf(channel))
+            .set(RequestMetadata.MEMORY, ConnectionMemory.of(channel))
             .build();
   }
 
@@ -58,6 +64,11 @@ final class GrpcConnection implements Endpoint.Server {
         call.close(environment.statusOf(e), new Metadata());
       }
     }
+  }
+
+  @Override
+  public void refuse(Http2Stream stream, List<HeaderField> fields) {
+    stream.writeTrailers(NO_MEMORY);
   }
 
   @Override

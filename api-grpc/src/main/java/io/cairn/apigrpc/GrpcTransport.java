@@ -6,6 +6,7 @@ import io.cairn.grpctls.TlsGate;
 import io.cairn.http2.Http2Handler;
 import io.cairn.http2.Http2Options;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.PluginDescriptor;
@@ -20,6 +21,7 @@ import io.grpc.ServerServiceDefinition;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.group.ChannelGroupFuture;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Ticker;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -53,6 +55,7 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
   private final @Nullable HttpFrontend frontend;
   private final TlsProvider tls;
   private final RequestTracer tracer;
+  private final ClientMemory memory;
 
   // Written by start and stop, read by the thread that collects metrics.
   private volatile @Nullable Running running;
@@ -65,6 +68,16 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     this(log, settings, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
+  /** A transport that is not started, and whose clients may hold a third of the heap. */
+  public GrpcTransport(
+      EventLog log,
+      Optional<GrpcSettings> settings,
+      Optional<HttpFrontend> frontend,
+      Optional<TlsProvider> tls,
+      Optional<RequestTracer> tracer) {
+    this(log, settings, frontend, tls, tracer, Optional.empty());
+  }
+
   /** A transport that is not started. */
   @Inject
   public GrpcTransport(
@@ -72,7 +85,11 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
       Optional<GrpcSettings> settings,
       Optional<HttpFrontend> frontend,
       Optional<TlsProvider> tls,
-      Optional<RequestTracer> tracer) {
+      Optional<RequestTracer> tracer,
+      Optional<ClientMemory> memory) {
+    this.memory =
+        memory.orElseGet(
+            () -> new ClientMemory(Runtime.getRuntime().maxMemory() / 3, System::nanoTime, log));
     this.log = log;
     this.settings = settings.orElseGet(GrpcSettings::standard);
     this.frontend = frontend.orElse(null);
@@ -117,11 +134,7 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     EventLoops loops = EventLoops.start(settings);
     ServerSockets sockets = new ServerSockets(loops.acceptors().next());
     ClientListener listener =
-        new ClientListener(
-            loops,
-            gate,
-            new ConnectionLimiter(options.connectionsMax(), loops.acceptors().next(), log),
-            sockets);
+        new ClientListener(loops, gate, memory, options.connectionsMax(), sockets, log);
     running = new Running(loops, environment, sockets);
     try {
       List<InetSocketAddress> bound = new ArrayList<>();
@@ -151,15 +164,18 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
 
   private static Function<Channel, List<ChannelHandler>> grpc(
       MethodTable methods, CallEnvironment environment, TransportOptions options) {
-    Http2Options http2 =
-        new Http2Options(
-            Math.clamp(options.concurrentStreamsMax(), 1, Integer.MAX_VALUE),
-            RequestReader.WINDOW_BYTES,
-            options.keepAliveMinMillis(),
-            options.keepAliveIntervalMillis(),
-            options.keepAliveTimeoutMillis());
-    return connection ->
-        List.of(new Http2Handler(http2, new GrpcConnection(connection, methods, environment)));
+    return connection -> {
+      // etcd limits the rate of pings only on connections without TLS, and clients rely on that.
+      boolean isTls = connection.pipeline().get(SslHandler.class) != null;
+      Http2Options http2 =
+          new Http2Options(
+              Math.clamp(options.concurrentStreamsMax(), 1, Integer.MAX_VALUE),
+              RequestReader.WINDOW_BYTES,
+              isTls ? 0 : options.keepAliveMinMillis(),
+              options.keepAliveIntervalMillis(),
+              options.keepAliveTimeoutMillis());
+      return List.of(new Http2Handler(http2, new GrpcConnection(connection, methods, environment)));
+    };
   }
 
   /** Tells gRPC from HTTP/1.1, if there is a frontend for it. */

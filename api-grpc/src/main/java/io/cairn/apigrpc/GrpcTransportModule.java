@@ -6,6 +6,7 @@ import dagger.BindsOptionalOf;
 import dagger.Module;
 import dagger.multibindings.IntoMap;
 import dagger.multibindings.StringKey;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.Transport;
@@ -23,6 +24,10 @@ public interface GrpcTransportModule {
   /** A distribution may choose settings of its own. */
   @BindsOptionalOf
   GrpcSettings settings();
+
+  /** Without it, the transport has a limit of its own. */
+  @BindsOptionalOf
+  ClientMemory memory();
 
   /** A distribution may serve HTTP/1.1 on the same addresses. */
   @BindsOptionalOf

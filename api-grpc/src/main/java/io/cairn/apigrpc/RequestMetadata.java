@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsIdentity;
 import io.grpc.Attributes;
@@ -22,6 +23,9 @@ final class RequestMetadata {
 
   /** The identity in the certificate of a call's connection, if the listener requires one. */
   static final Attributes.Key<TlsIdentity> IDENTITY = Attributes.Key.create("identity");
+
+  /** The memory account of a call's connection. */
+  static final Attributes.Key<MemoryAccount> MEMORY = Attributes.Key.create("memory");
 
   private static final String BEARER = "Bearer ";
 

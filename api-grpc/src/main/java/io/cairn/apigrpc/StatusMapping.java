@@ -51,6 +51,9 @@ final class StatusMapping {
           Status.UNIMPLEMENTED.withDescription("RangeStream does not support custom sort orders");
       case Reason.StreamCannotFilter _ ->
           Status.UNIMPLEMENTED.withDescription("RangeStream does not support revision filters");
+      case Reason.ClientMemoryExhausted _ ->
+          Status.UNAVAILABLE.withDescription(
+              "cairn: this member has no memory for more requests or watchers of this connection");
       case Reason.ResponsesExhausted _ ->
           Status.RESOURCE_EXHAUSTED.withDescription("cairn: too many large answers under way");
       case Reason.AnswerTooLarge _ ->

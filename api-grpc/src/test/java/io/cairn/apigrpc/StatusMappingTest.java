@@ -66,6 +66,10 @@ final class StatusMappingTest {
               Code.UNIMPLEMENTED,
               "RangeStream does not support revision filters"),
           new Row(
+              new Reason.ClientMemoryExhausted(),
+              Code.UNAVAILABLE,
+              "cairn: this member has no memory for more requests or watchers of this connection"),
+          new Row(
               new Reason.ResponsesExhausted(),
               Code.RESOURCE_EXHAUSTED,
               "cairn: too many large answers under way"),

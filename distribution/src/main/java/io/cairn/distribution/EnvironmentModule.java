@@ -19,10 +19,12 @@ import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.tracing.RequestTracer;
@@ -101,6 +103,16 @@ public interface EnvironmentModule {
   @Singleton
   static MetricRegistry metrics() {
     return new MetricRegistry();
+  }
+
+  @Provides
+  @Singleton
+  static ClientMemory clientMemory(
+      ServerConfig config, TimeSource time, MetricRegistry metrics, EventLog log) {
+    long bytes = MemoryPlan.clientBytes(Runtime.getRuntime().maxMemory(), config.memoryBytes());
+    ClientMemory memory = new ClientMemory(bytes, time::nanos, log);
+    metrics.add(memory);
+    return memory;
   }
 
   @Provides

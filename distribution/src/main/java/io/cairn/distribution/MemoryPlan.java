@@ -44,6 +44,18 @@ record MemoryPlan(
   private static final long ENGINE_BYTES_MIN = 16L << 20;
 
   /**
+   * The memory that all client connections may hold, on the heap and in network buffers. The value
+   * cache makes room for it.
+   */
+  static long clientBytes(long largestHeapBytes, long budgetBytes) {
+    return heapBytes(largestHeapBytes, budgetBytes) / 3;
+  }
+
+  private static long heapBytes(long largestHeapBytes, long budgetBytes) {
+    return budgetBytes == 0 ? largestHeapBytes : Math.min(largestHeapBytes, budgetBytes / 2);
+  }
+
+  /**
    * Whether the heap is clearly smaller than the half of the budget that it should have. What the
    * JVM reports may lack some percent of what it was given.
    */
@@ -54,7 +66,7 @@ record MemoryPlan(
   /** Divides {@code budgetBytes}, or if that is 0 what suits a heap of {@code largestHeapBytes}. */
   static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
     long budget = budgetBytes == 0 ? largestHeapBytes * 2 : budgetBytes;
-    long heapBytes = Math.min(largestHeapBytes, budget / 2);
+    long heapBytes = heapBytes(largestHeapBytes, budgetBytes);
     long engineBytesMax = budget / 4;
     long engineBytes =
         Math.clamp(

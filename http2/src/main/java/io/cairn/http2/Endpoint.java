@@ -17,6 +17,11 @@ public sealed interface Endpoint {
   non-sealed interface Server extends Endpoint {
     /** A request begins. The server listens to {@code stream}, or ends it at once. */
     void open(Http2Stream stream, List<HeaderField> headers);
+
+    /** The connection's memory account has no room for a request. The server ends it at once. */
+    default void refuse(Http2Stream stream, List<HeaderField> headers) {
+      stream.reset(ErrorCode.REFUSED_STREAM);
+    }
   }
 
   /** Makes one request. */

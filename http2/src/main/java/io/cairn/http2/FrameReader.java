@@ -4,6 +4,7 @@ package io.cairn.http2;
 import static io.cairn.http2.ProtocolViolation.require;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the streams.
  *
  * <p>Frames are parsed in an array of the event loop. Between reads a connection keeps only an
- * incomplete frame or header block, outside the heap.
+ * incomplete frame or header block, outside the heap, and is charged for it.
  */
 @OnLane("event loop of the connection")
 final class FrameReader {
@@ -59,6 +60,7 @@ final class FrameReader {
 
   private final Listener listener;
   private final ByteBufAllocator allocator;
+  private final MemoryCharge charge;
   private final HpackDecoder hpack = new HpackDecoder();
   private int prefaceBytes;
   private boolean hasSettings;
@@ -73,7 +75,9 @@ final class FrameReader {
   private int blockStream;
   private boolean blockIsLast;
 
-  FrameReader(Listener listener, ByteBufAllocator allocator, boolean isServer) {
+  FrameReader(
+      Listener listener, ByteBufAllocator allocator, MemoryCharge charge, boolean isServer) {
+    this.charge = charge;
     this.prefaceBytes = isServer ? 0 : Frames.PREFACE.length();
     this.listener = listener;
     this.allocator = allocator;
@@ -103,6 +107,7 @@ final class FrameReader {
       input.readBytes(bytes, kept, count);
       frames(bytes, kept + count);
     }
+    charge.set(capacityOf(partial) + capacityOf(block));
   }
 
   /** Passes nothing on any more, and frees what is incomplete. */
@@ -112,6 +117,11 @@ final class FrameReader {
     ReferenceCountUtil.release(block);
     partial = null;
     block = null;
+    charge.close();
+  }
+
+  private static long capacityOf(@Nullable ByteBuf buffer) {
+    return buffer == null ? 0 : buffer.capacity();
   }
 
   private void frames(byte[] bytes, int end) throws ProtocolViolation {

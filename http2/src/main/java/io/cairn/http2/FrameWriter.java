@@ -4,6 +4,7 @@ package io.cairn.http2;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -14,11 +15,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the frames of a connection one behind the other, so that all responses of one turn of the
+ * Writes the frames of a connection one after the other, so that all responses of one turn of the
  * event loop take one buffer and one system call.
  *
  * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. Other frames answer frames of the
- * peer, so the connection is not read while more than {@link #UNSENT_BYTES_MAX} wait.
+ * peer, so the connection is not read while more than {@link #UNSENT_BYTES_MAX} wait. All buffers
+ * are charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class FrameWriter {
@@ -31,6 +33,7 @@ final class FrameWriter {
   private static final int EMPTY_TABLE = 0x20;
 
   private final ChannelHandlerContext context;
+  private final MemoryCharge charge;
   private final Runnable flushSoon;
 
   /** The buffer that is being filled. An idle connection has none. */
@@ -44,7 +47,8 @@ final class FrameWriter {
   private long contentFrames;
 
   /** Calls {@code flushSoon} when there are frames to flush, or when there is room again. */
-  FrameWriter(ChannelHandlerContext context, Runnable flushSoon) {
+  FrameWriter(ChannelHandlerContext context, MemoryCharge charge, Runnable flushSoon) {
+    this.charge = charge;
     this.context = context;
     this.flushSoon = flushSoon;
   }
@@ -166,6 +170,7 @@ final class FrameWriter {
     passOn();
     Chunk next = new Chunk(allocate(capacity));
     current = next;
+    charge.add(next.capacity);
     flushSoon.run();
     return next;
   }
@@ -205,9 +210,11 @@ final class FrameWriter {
   private final class Chunk implements ChannelFutureListener {
     private final ByteBuf buffer;
     private final List<Http2Stream.WriteListener> listeners = new ArrayList<>();
+    private final int capacity;
     private int bytes;
 
     Chunk(ByteBuf buffer) {
+      this.capacity = buffer.capacity();
       this.buffer = buffer;
     }
 
@@ -215,6 +222,7 @@ final class FrameWriter {
     public void operationComplete(ChannelFuture written) {
       boolean wasFull = !hasRoom();
       unsentBytes -= bytes;
+      charge.add(-capacity);
       if (!written.isSuccess()) {
         var _ = context.close(); // Frames are missing, so no later one may follow.
       } else if (wasFull && hasRoom()) {

@@ -4,6 +4,7 @@ package io.cairn.http2;
 import static io.cairn.http2.ProtocolViolation.require;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>new</td><td>open</td><td>the peer's preface and settings have arrived</td></tr>
  * <tr><td>open</td><td>warned</td><td>a server {@link #drain drains}: a first GOAWAY tells the
  * client to open no more streams; those on their way are served (RFC 9113, 6.8)</td></tr>
- * <tr><td>warned</td><td>draining</td><td>the client has answered the ping behind it, or is late: a
+ * <tr><td>warned</td><td>draining</td><td>the client has answered the ping after it, or is late: a
  * second GOAWAY names the last stream</td></tr>
  * <tr><td>draining</td><td>closed</td><td>the last stream has ended</td></tr>
  * <tr><td>any</td><td>closed</td><td>the peer has gone, or has violated the protocol</td></tr>
@@ -34,15 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The connection's receive window is refilled at once, so that a stream that waits holds up no
  * other. The windows of the streams bound what is received and not processed.
+ *
+ * <p>Streams and buffers are charged to the channel's {@link ConnectionMemory memory account}. A
+ * request for which the account has no room is refused before it is opened.
  */
 @OnLane("event loop of the connection")
 final class Http2Connection {
-  /** While a client leaves this much of its responses unread, its new streams are refused. */
-  static final int BACKLOG_BYTES_MAX = 64 << 20;
-
-  /** What one stream counts at most in the backlog. The server bounds larger responses. */
-  static final int BACKLOG_BYTES_PER_STREAM = 64 << 10;
-
   private static final int RECEIVE_WINDOW_BYTES = 4 << 20;
   private static final long WARNING_SECONDS = 5;
   private static final long LINGER_SECONDS = 1;
@@ -61,6 +59,7 @@ final class Http2Connection {
   private final Http2Options options;
   private final Endpoint endpoint;
   private final boolean isServer;
+  private final MemoryAccount account;
   private final FrameReader reader;
   private final FrameWriter writer;
   private final SendScheduler scheduler;
@@ -75,7 +74,6 @@ final class Http2Connection {
   private int lastOpened;
   private int lastServed;
   private int receivedBytes;
-  private long backlogBytes;
   private boolean isFlushDue;
   private boolean haveWindowsChanged;
 
@@ -84,8 +82,9 @@ final class Http2Connection {
     this.options = options;
     this.endpoint = endpoint;
     this.isServer = endpoint instanceof Endpoint.Server;
-    this.reader = new FrameReader(new Incoming(), context.alloc(), isServer);
-    this.writer = new FrameWriter(context, this::flushSoon);
+    this.account = ConnectionMemory.of(context.channel());
+    this.reader = new FrameReader(new Incoming(), context.alloc(), account.newCharge(), isServer);
+    this.writer = new FrameWriter(context, account.newCharge(), this::flushSoon);
     this.scheduler = new SendScheduler(writer, this::flushSoon);
     this.keepAlive =
         new KeepAlive(
@@ -164,6 +163,8 @@ final class Http2Connection {
       endpoint.closed(reason);
       List.copyOf(streams.values()).forEach(stream -> stream.close(false));
       writer.flush(); // A closed channel frees the buffer.
+    } else if (!context.channel().isOpen()) {
+      enter(State.CLOSED); // Cancels the timer, which keeps this connection in memory.
     }
   }
 
@@ -178,10 +179,8 @@ final class Http2Connection {
     }
   }
 
-  /** The queued bytes of a stream have changed. */
-  void queueChanged(long before, long after) {
-    backlogBytes +=
-        Math.min(after, BACKLOG_BYTES_PER_STREAM) - Math.min(before, BACKLOG_BYTES_PER_STREAM);
+  boolean isEvicted() {
+    return account.isEvicted();
   }
 
   /**
@@ -204,27 +203,38 @@ final class Http2Connection {
     abort(ErrorCode.INTERNAL_ERROR, "an internal error");
   }
 
-  /** Does not wait until the peer has read the reason: it may never read again. */
+  /** Ends all streams at once. The peer has {@link #LINGER_SECONDS} to read the reason. */
   private void abort(ErrorCode code, String reason) {
+    if (state == State.CLOSED) {
+      return;
+    }
     try {
-      if (state != State.CLOSED) {
-        writer.goAway(lastServed, code, reason);
-        closed(reason);
-      }
+      writer.goAway(lastServed, code, reason);
+      closed(reason);
     } finally {
-      closeChannel();
+      linger();
     }
   }
 
   /**
-   * Closes the sending side only, upon which the client closes the connection. A late frame that
-   * reached a closed socket would reset it, and discard the end of the last response.
+   * Shuts the output down after the last frame, and discards input until the peer closes or {@link
+   * #LINGER_SECONDS} have passed. Closing a socket that has unread input resets the connection, and
+   * the peer then loses the frames that it has not read yet.
    */
   private void linger() {
+    if (!context.channel().isActive()) {
+      closeChannel();
+      return;
+    }
+    after(LINGER_SECONDS, this::closeChannel);
+    var _ = context.channel().config().setAutoRead(true);
+    var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> shutDownOutput());
+  }
+
+  private void shutDownOutput() {
     if (context.channel() instanceof DuplexChannel socket) {
       var _ = socket.shutdownOutput();
     }
-    after(LINGER_SECONDS, this::closeChannel);
   }
 
   private void closeChannel() {
@@ -244,7 +254,9 @@ final class Http2Connection {
   }
 
   private Http2Stream add(int id) {
-    var stream = new Http2Stream(this, writer, scheduler, id, options.streamWindowBytes());
+    var stream =
+        new Http2Stream(
+            this, writer, scheduler, account.newCharge(), id, options.streamWindowBytes());
     streams.put(id, stream);
     return stream;
   }
@@ -275,9 +287,7 @@ final class Http2Connection {
         throws ProtocolViolation {
       require((id & 1) == 1 && id > lastOpened, "HEADERS that open no new stream");
       lastOpened = id;
-      if (state == State.DRAINING
-          || streams.size() >= options.streamsMax()
-          || backlogBytes >= BACKLOG_BYTES_MAX) {
+      if (state == State.DRAINING || streams.size() >= options.streamsMax()) {
         writer.reset(id, ErrorCode.REFUSED_STREAM);
         return;
       }
@@ -300,7 +310,10 @@ final class Http2Connection {
 
     @Override
     public void reset(int id) throws ProtocolViolation {
-      Http2Stream stream = find(id);
+      require(id != 0, "RST_STREAM without a stream");
+      // RFC 9113 makes the reset of an unopened stream an error. Some clients send one when a call
+      // is cancelled before its headers have left, and etcd ignores it.
+      Http2Stream stream = streams.get(id);
       if (stream != null) {
         stream.close(false);
       }

@@ -2,6 +2,7 @@
 package io.cairn.http2;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -43,9 +44,16 @@ public final class Http2Stream {
 
   private static final int WRITABLE_BYTES_MAX = 32 << 10;
 
+  /** The objects of a stream and of the call that it carries, without headers and messages. */
+  private static final int STREAM_BYTES = 512;
+
+  /** The most queued data that is charged. The server reserves memory for longer responses. */
+  private static final int QUEUE_CHARGE_MAX = 64 << 10;
+
   private final Http2Connection connection;
   private final FrameWriter writer;
   private final SendScheduler scheduler;
+  private final MemoryCharge charge;
   private final int id;
   private @Nullable Listener listener;
   private int receiveWindow;
@@ -69,8 +77,10 @@ public final class Http2Stream {
       Http2Connection connection,
       FrameWriter writer,
       SendScheduler scheduler,
+      MemoryCharge charge,
       int id,
       int receiveWindow) {
+    this.charge = charge;
     this.connection = connection;
     this.writer = writer;
     this.scheduler = scheduler;
@@ -144,6 +154,9 @@ public final class Http2Stream {
   /** Takes over {@code data}, and sends it as the peer accepts it. */
   public void write(ByteBuf data, @Nullable WriteListener whenWritten) {
     Queued queued = new Queued(data, whenWritten);
+    if (connection.isEvicted()) {
+      close(false);
+    }
     if (isEnding()) {
       drop(queued);
       return;
@@ -192,6 +205,14 @@ public final class Http2Stream {
     isInputEnded = isLast;
     if (headers == null) {
       finish(HeaderBlock.of(List.of(new HeaderField(":status", "431"))));
+      return;
+    }
+    long bytes = STREAM_BYTES;
+    for (int i = 0; i < headers.size(); i++) {
+      bytes += headers.get(i).size();
+    }
+    if (!charge.tryAdd(bytes)) {
+      server.refuse(this, headers);
       return;
     }
     server.open(this, headers);
@@ -276,6 +297,7 @@ public final class Http2Stream {
       countQueued(-queuedBytes);
       unsent.forEach(Http2Stream::drop);
     }
+    charge.close();
     if (listener != null) {
       listener.closed(isComplete);
     }
@@ -296,8 +318,9 @@ public final class Http2Stream {
   }
 
   private void countQueued(long change) {
-    connection.queueChanged(queuedBytes, queuedBytes + change);
+    long before = Math.min(queuedBytes, QUEUE_CHARGE_MAX);
     queuedBytes += change;
+    charge.add(Math.min(queuedBytes, QUEUE_CHARGE_MAX) - before);
   }
 
   private long ownWindow() {

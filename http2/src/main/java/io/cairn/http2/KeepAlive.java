@@ -66,7 +66,9 @@ final class KeepAlive {
         hasStreams
             ? TimeUnit.MILLISECONDS.toNanos(options.clientPingMillisMin())
             : WITHOUT_STREAMS_NANOS_MIN;
-    if (!isServer || contentFramesSeen != writer.contentFrames()) {
+    if (!isServer
+        || options.clientPingMillisMin() == 0
+        || contentFramesSeen != writer.contentFrames()) {
       contentFramesSeen = writer.contentFrames();
       strikes = 0;
       pingedNanos = heardNanos;

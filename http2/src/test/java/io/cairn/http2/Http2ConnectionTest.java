@@ -98,6 +98,7 @@ final class Http2ConnectionTest {
     row.frames.forEach(client::send);
 
     assertThat(client.read().getLast()).startsWith(row.answer);
+    client.passMillis(1_000);
     assertThat(client.channel().isOpen()).isEqualTo(row.answer.startsWith("RST_STREAM"));
     assertThat(request.events).endsWith("cancelled");
   }
@@ -194,17 +195,11 @@ final class Http2ConnectionTest {
   }
 
   @Test
-  void streamsAreRefusedWhileTooManyResponsesAreUnread() {
-    client.send(Frame.setting(Frames.INITIAL_WINDOW_SIZE, 0));
-    byte[] response = new byte[Http2Connection.BACKLOG_BYTES_PER_STREAM];
-    for (int i = 0; i < Http2Connection.BACKLOG_BYTES_MAX / response.length; i++) {
-      open(2 * i + 1).stream.write(Unpooled.wrappedBuffer(response), null);
-    }
+  void resetOfAnUnopenedStreamIsIgnored() {
+    client.send(Frame.of(Frames.RST_STREAM, 0, 3, 8), Frame.headers(5));
 
-    client.send(Frame.headers(9001), update(1, 5), Frame.headers(9003));
-
-    assertThat(client.read())
-        .containsExactly("SETTINGS ack", "RST_STREAM 9001 REFUSED_STREAM", "DATA 1 5");
+    assertThat(client.read()).isEmpty();
+    assertThat(server.requests).hasSize(1);
   }
 
   @Test
@@ -260,7 +255,7 @@ final class Http2ConnectionTest {
     client.passMillis(20_000);
 
     assertThat(client.read()).containsExactly("PING", "GOAWAY 0 NO_ERROR ping timeout");
-    assertThat(client.channel().isOpen()).isFalse();
+    assertClosesAfterLingering();
   }
 
   @Test
@@ -270,6 +265,7 @@ final class Http2ConnectionTest {
 
       mute.passMillis(1000 * Http2Handler.PREFACE_SECONDS_MAX);
 
+      mute.passMillis(1_000);
       assertThat(mute.channel().isOpen()).isFalse();
     }
   }

@@ -64,6 +64,11 @@ public final class MessageBuffer {
   public void add(Bytes data) {
     if (!data.isEmpty()) {
       held = held == null ? allocator.directBuffer(data.length()) : held.discardSomeReadBytes();
+      if (held.writableBytes() < data.length()) {
+        // Netty would double the capacity, and clients are charged for it.
+        int needed = held.writerIndex() + data.length();
+        held.capacity(needed + needed / 4);
+      }
       held.writeBytes(data.array(), data.offset(), data.length());
     }
   }
@@ -78,7 +83,12 @@ public final class MessageBuffer {
     return held == null ? 0 : held.readableBytes();
   }
 
-  /** Of the first message: 0 if it is plain, 1 if it is compressed. */
+  /** The bytes allocated. */
+  public int capacity() {
+    return held == null ? 0 : held.capacity();
+  }
+
+  /** The format of the first message: 0 if it is plain, 1 if it is compressed. */
   public int format() {
     return held().getUnsignedByte(held().readerIndex());
   }

@@ -2,6 +2,7 @@
 package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.memory.MemoryAccount;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,11 @@ public record Caller(
 
     /** The memory account of its response, which ends with the call. */
     AnswerRoom room();
+
+    /** The account to which the store charges what it keeps for the caller, such as watchers. */
+    default MemoryAccount memory() {
+      return MemoryAccount.UNLIMITED;
+    }
 
     /** The address of the client, such as {@code 10.0.0.7:41234}; empty if it has none. */
     default String remoteAddress() {

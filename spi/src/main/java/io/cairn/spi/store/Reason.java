@@ -51,6 +51,9 @@ public sealed interface Reason {
   /** A stream of a range cannot filter. */
   record StreamCannotFilter() implements Reason {}
 
+  /** The caller's connection may not hold more memory. The request was not executed. */
+  record ClientMemoryExhausted() implements Reason {}
+
   /** There is not enough memory for the response. */
   record ResponsesExhausted() implements Reason {}
 

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.memory.MemoryAccount;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.AttributeKey;
+import io.netty.util.NetUtil;
+import io.netty.util.UncheckedBooleanSupplier;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Ties a {@link MemoryAccount} to the life of a channel, whatever protocol the channel speaks. */
+public final class ConnectionMemory {
+  private static final AttributeKey<MemoryAccount> ACCOUNT =
+      AttributeKey.valueOf(ConnectionMemory.class, "account");
+
+  private ConnectionMemory() {}
+
+  /**
+   * Opens the account of {@code channel}, before its first read.
+   *
+   * @param fixedBytes the memory of the channel while it is idle
+   */
+  public static void open(Channel channel, ClientMemory memory, long fixedBytes) {
+    String client =
+        channel.remoteAddress() instanceof InetSocketAddress address
+            ? NetUtil.toSocketAddressString(address)
+            : "unix socket";
+    MemoryAccount account = memory.open(client, fixedBytes, () -> evict(channel));
+    channel.attr(ACCOUNT).set(account);
+    var _ = channel.config().setRecvByteBufAllocator(new PacedReads(memory));
+    // The handlers free their buffers in tasks that Netty queues after this listener has run.
+    Runnable closeLater = () -> onLoop(channel, account::close);
+    var _ = channel.closeFuture().addListener(_ -> onLoop(channel, closeLater));
+  }
+
+  /** The account of {@code channel}; {@link MemoryAccount#UNLIMITED} if none was opened. */
+  public static MemoryAccount of(Channel channel) {
+    return Objects.requireNonNullElse(channel.attr(ACCOUNT).get(), MemoryAccount.UNLIMITED);
+  }
+
+  private static void evict(Channel channel) {
+    onLoop(
+        channel,
+        () -> {
+          // Closing from the first handler skips those that would wait for responses in flight.
+          ChannelHandlerContext first = channel.pipeline().firstContext();
+          var _ = first == null ? channel.close() : first.close();
+        });
+  }
+
+  private static void onLoop(Channel channel, Runnable task) {
+    try {
+      channel.eventLoop().execute(task);
+    } catch (RejectedExecutionException e) {
+      task.run(); // The loop has stopped, so its thread cannot run concurrently.
+    }
+  }
+
+  /**
+   * Reads one byte at a time while memory is being reclaimed. An event loop serves all readable
+   * sockets before it runs the tasks that close evicted connections. With full reads, thousands of
+   * connections could allocate many times the limit in that one turn.
+   */
+  private static final class PacedReads extends AdaptiveRecvByteBufAllocator {
+    private final ClientMemory memory;
+
+    PacedReads(ClientMemory memory) {
+      this.memory = memory;
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // Netty deprecates Handle, but still requires it here.
+    public Handle newHandle() {
+      return new PacedHandle((ExtendedHandle) super.newHandle());
+    }
+
+    private final class PacedHandle extends DelegatingHandle implements ExtendedHandle {
+      private final ExtendedHandle adaptive;
+
+      PacedHandle(ExtendedHandle adaptive) {
+        super(adaptive);
+        this.adaptive = adaptive;
+      }
+
+      @Override
+      public ByteBuf allocate(ByteBufAllocator allocator) {
+        return memory.isReclaiming() ? allocator.ioBuffer(1, 1) : adaptive.allocate(allocator);
+      }
+
+      @Override
+      public boolean continueReading() {
+        return !memory.isReclaiming() && adaptive.continueReading();
+      }
+
+      @Override
+      public boolean continueReading(UncheckedBooleanSupplier hasMore) {
+        return !memory.isReclaiming() && adaptive.continueReading(hasMore);
+      }
+    }
+  }
+}

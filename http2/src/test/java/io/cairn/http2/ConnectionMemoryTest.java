@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.http2.FrameClient.Frame;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.store.Bytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import java.util.Arrays;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A connection is charged for everything that it holds, and for nothing after it has closed. */
+final class ConnectionMemoryTest {
+  private static final int CAPACITY = 1 << 20;
+
+  private record NoLog() implements EventLog {
+    @Override
+    public boolean writes(Level level) {
+      return false;
+    }
+
+    @Override
+    public void log(Level level, String message, Field... fields) {}
+  }
+
+  private final ClientMemory memory = new ClientMemory(CAPACITY, () -> 0, new NoLog());
+  private final RecordingServer server = new RecordingServer();
+  private final FrameClient client =
+      new FrameClient(channel -> {
+        ConnectionMemory.open(channel, memory, 0);
+        return new Http2Handler(RecordingServer.OPTIONS, server);
+      });
+
+  @BeforeEach
+  void greet() {
+    client.greet();
+  }
+
+  @AfterEach
+  void nothingStaysCharged() {
+    client.close();
+    assertThat(memory.usedBytes()).isZero();
+    assertThat(memory.isReclaiming()).isFalse();
+  }
+
+  @Test
+  void unfinishedFrameAndHeaderBlockAreCharged() {
+    Frame fragment = new Frame(Frames.CONTINUATION, 0, 1, Bytes.of(new byte[16_000]));
+
+    client.send(Frame.of(Frames.HEADERS, 0, 1), fragment, fragment);
+    client.sendBytes(Arrays.copyOf(fragment.encoded(), 20));
+
+    assertThat(memory.usedBytes()).isGreaterThan(48_000);
+  }
+
+  @Test
+  void streamsAreRefusedWhenTheAccountIsFullAndAcceptedWhenOthersHaveEnded() {
+    String token = "t".repeat(10_000);
+    for (int i = 0; i < 100; i++) {
+      client.send(Frame.headers(2 * i + 1, "token", token));
+    }
+
+    assertThat(server.requests).hasSizeBetween(75, 90);
+    assertThat(client.read()).isNotEmpty().allMatch(frame -> frame.endsWith("REFUSED_STREAM"));
+    server.requests.forEach(request -> request.stream.writeTrailers(RecordingServer.END));
+    var _ = client.read();
+    assertThat(memory.usedBytes()).isLessThanOrEqualTo(2 * MemoryAccount.SPARE_BYTES);
+    client.send(Frame.headers(1001, "token", token));
+    assertThat(client.read()).isEmpty();
+  }
+
+  @Test
+  void unsentFramesAreCharged() {
+    client.socketFull(true);
+
+    for (int i = 0; i < 100; i++) {
+      client.send(Frame.of(Frames.SETTINGS, 0, 0));
+    }
+
+    assertThat(memory.usedBytes()).as("a buffer for each flush").isGreaterThan(100 * 2_000);
+  }
+
+  @Test
+  void connectionWhoseUnreadResponsesExceedTheLimitIsClosedAndBuffersNoMore() {
+    client.send(Frame.setting(Frames.INITIAL_WINDOW_SIZE, 0));
+    for (int i = 0; i < 100; i++) {
+      client.send(Frame.headers(2 * i + 1));
+    }
+
+    server.requests.forEach(request -> request.write(new byte[60_000]));
+
+    assertThat(memory.usedBytes()).isLessThan(CAPACITY * 5L / 4);
+    assertThat(server.requests.getLast().events).contains("dropped");
+    client.passMillis(0);
+    assertThat(client.channel().isOpen()).isFalse();
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // Netty deprecates Handle, but still requires it.
+  void socketsAreReadSlowlyUntilEvictedConnectionsHaveClosed() {
+    RecvByteBufAllocator.Handle reads = client.channel().unsafe().recvBufAllocHandle();
+    MemoryAccount other = memory.open("other", 0, () -> {});
+
+    other.newCharge().add(2 * CAPACITY);
+    ByteBuf during = reads.allocate(UnpooledByteBufAllocator.DEFAULT);
+    other.close();
+    ByteBuf after = reads.allocate(UnpooledByteBufAllocator.DEFAULT);
+
+    assertThat(during.capacity()).isOne();
+    assertThat(after.capacity()).isGreaterThan(1000);
+    during.release();
+    after.release();
+  }
+}

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.memory;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The limit on the memory that all client connections hold together, and the policy at that limit.
+ *
+ * <p>A plain limit would let the clients that reach it first lock all others out. The policy
+ * therefore compares the <i>weight</i> of connections. A byte weighs 1/64 when it is charged, and 1
+ * after about a second. A connection whose requests complete quickly is light even if it is busy. A
+ * connection with unfinished requests, unread responses or many watchers is heavy.
+ *
+ * <table>
+ * <caption>Policy</caption>
+ * <tr><th>memory in use</th><th>effect</th></tr>
+ * <tr><td>above 7/8 of the capacity</td><td>heavy connections are refused more memory</td></tr>
+ * <tr><td>above the capacity</td><td>the heaviest connections are evicted, down to 7/8</td></tr>
+ * <tr><td>above 5/4 of the capacity</td><td>all connections are refused more memory, until the
+ * evicted ones have released theirs</td></tr>
+ * </table>
+ *
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> Never.
+ */
+@ThreadSafe
+public final class ClientMemory implements MetricSource {
+  /** A connection is heavy if its weight exceeds the capacity divided by this number. */
+  private static final int HEAVY_DIVISOR = 1024;
+
+  /** The listener is called when the memory in use crosses a multiple of this part of capacity. */
+  private static final int STEPS = 16;
+
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final long capacity;
+  private final LongSupplier nanos;
+  private final EventLog log;
+
+  // Any thread writes and reads these counters. They are read one by one, so a decision may rest on
+  // a sum that is off by the changes in flight.
+
+  /** The bytes that accounts have reserved. */
+  private final AtomicLong used = new AtomicLong();
+
+  /** The part of {@link #used} that belongs to evicted or closed accounts. */
+  private final AtomicLong departing = new AtomicLong();
+
+  /** The number of accounts that are evicted and not yet closed. */
+  private final AtomicInteger pendingEvictions = new AtomicInteger();
+
+  private final AtomicLong refusals = new AtomicLong();
+  private final AtomicLong evictions = new AtomicLong();
+  private final AtomicLong nextWarningNanos;
+
+  /** Set by the one thread that is choosing accounts to evict. */
+  private final AtomicBoolean isEvicting = new AtomicBoolean();
+
+  /** The open accounts. Guarded by its own lock. */
+  private final Set<MemoryAccount> accounts = new LinkedHashSet<>();
+
+  // Both are written rarely and read by every thread that settles a charge.
+  private volatile long reportedStep;
+  private volatile LongConsumer listener = _ -> {};
+
+  /**
+   * Creates a limit without accounts.
+   *
+   * @param capacity the limit in bytes, at least 1024
+   * @param nanos a monotonic clock
+   */
+  public ClientMemory(long capacity, LongSupplier nanos, EventLog log) {
+    if (capacity < HEAVY_DIVISOR) {
+      throw new IllegalArgumentException("expected at least 1024 bytes, not '" + capacity + "'");
+    }
+    this.capacity = capacity;
+    this.nanos = nanos;
+    this.log = log;
+    this.nextWarningNanos = new AtomicLong(nanos.getAsLong());
+  }
+
+  /** The limit in bytes. */
+  public long capacity() {
+    return capacity;
+  }
+
+  /** The bytes in use. */
+  public long usedBytes() {
+    return used.get();
+  }
+
+  /**
+   * Whether evicted connections still hold their memory. Transports should read as little as
+   * possible meanwhile.
+   */
+  public boolean isReclaiming() {
+    return pendingEvictions.get() > 0;
+  }
+
+  /**
+   * Sets the listener that receives the bytes in use, rounded down, whenever they have changed by a
+   * sixteenth of the capacity. It runs on any thread and must not block. A cache can use it to make
+   * room.
+   */
+  public void onChange(LongConsumer usedBytes) {
+    listener = usedBytes;
+  }
+
+  /**
+   * Opens the account of a connection. The caller limits the number of connections, so that their
+   * fixed costs leave room for charges.
+   *
+   * @param client names the client in the log
+   * @param fixedBytes the memory of the connection while it is idle; it has no weight
+   * @param evict closes the connection, and then the account, without waiting for the client. It
+   *     runs at most once, on any thread, and must not block
+   */
+  public MemoryAccount open(String client, long fixedBytes, Runnable evict) {
+    MemoryAccount account = new MemoryAccount(this, client, fixedBytes, evict);
+    reserve(account.reservedBytes(), false);
+    synchronized (accounts) {
+      accounts.add(account);
+    }
+    settle();
+    return account;
+  }
+
+  /**
+   * Evicts up to {@code count} connections that have held nothing for {@code idleMillis}, the
+   * oldest first. A transport calls it when it has reached its limit of connections.
+   */
+  public void evictIdle(int count, long idleMillis) {
+    long since = nanos() - TimeUnit.MILLISECONDS.toNanos(idleMillis);
+    openAccounts().stream()
+        .filter(account -> account.isIdleSince(since))
+        .limit(count)
+        .forEach(MemoryAccount::evict);
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    sink.gauge("cairn_client_memory_bytes", "The memory that client connections hold.")
+        .add(used.get());
+    sink.gauge("cairn_client_memory_limit_bytes", "The limit of that memory.").add(capacity);
+    sink.counter(
+            "cairn_client_memory_refusals_total",
+            "The requests and watchers that were refused because of that limit.")
+        .add(refusals.get());
+    sink.counter(
+            "cairn_client_memory_evictions_total",
+            "The client connections that were closed because of that limit.")
+        .add(evictions.get());
+  }
+
+  long nanos() {
+    return nanos.getAsLong();
+  }
+
+  /** Whether an account that would have {@code weight} may reserve {@code bytes} more. */
+  boolean admits(long bytes, long weight) {
+    long limit = weight > capacity / HEAVY_DIVISOR ? lowWater() : capacity + capacity / 4;
+    return used.get() + bytes <= limit;
+  }
+
+  /** Changes the reservation of an account. The caller calls {@link #settle} without a lock. */
+  void reserve(long change, boolean isDeparting) {
+    used.addAndGet(change);
+    if (isDeparting) {
+      departing.addAndGet(change);
+    }
+  }
+
+  /** An account with {@code reservedBytes} was evicted or closed. */
+  void departs(long reservedBytes) {
+    departing.addAndGet(reservedBytes);
+  }
+
+  void evicted() {
+    pendingEvictions.incrementAndGet();
+    evictions.incrementAndGet();
+  }
+
+  void closed(MemoryAccount account, boolean wasEvicted) {
+    synchronized (accounts) {
+      accounts.remove(account);
+    }
+    if (wasEvicted) {
+      pendingEvictions.decrementAndGet();
+    }
+    settle();
+  }
+
+  void refused(MemoryAccount account) {
+    refusals.incrementAndGet();
+    warn("refused a request", account);
+  }
+
+  /** Applies the policy after reservations have changed. */
+  void settle() {
+    long bytes = used.get();
+    if (bytes - departing.get() > capacity && isEvicting.compareAndSet(false, true)) {
+      try {
+        evictHeaviest();
+      } finally {
+        isEvicting.set(false);
+      }
+    }
+    long stepBytes = capacity / STEPS;
+    long step = bytes / stepBytes;
+    if (step != reportedStep) {
+      reportedStep = step;
+      listener.accept(step * stepBytes);
+    }
+  }
+
+  private void evictHeaviest() {
+    record Candidate(MemoryAccount account, long weight) {}
+    long now = nanos();
+    List<Candidate> candidates = new ArrayList<>();
+    for (MemoryAccount account : openAccounts()) {
+      candidates.add(new Candidate(account, account.weight(now)));
+    }
+    candidates.sort(Comparator.comparingLong(Candidate::weight).reversed());
+    for (Candidate heaviest : candidates) {
+      if (used.get() - departing.get() <= lowWater()) {
+        return;
+      }
+      if (heaviest.account.evict()) {
+        warn("closed a connection", heaviest.account);
+      }
+    }
+  }
+
+  private List<MemoryAccount> openAccounts() {
+    synchronized (accounts) {
+      return List.copyOf(accounts);
+    }
+  }
+
+  private long lowWater() {
+    return capacity - capacity / 8;
+  }
+
+  private void warn(String action, MemoryAccount account) {
+    long now = nanos();
+    long next = nextWarningNanos.get();
+    if (now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+      log.warn(
+          action
+              + " because clients hold all the memory reserved for them; check this client for"
+              + " leaked calls or watchers, or raise --memory-budget",
+          field("remote-addr", account.client()),
+          field("connection-bytes", account.reservedBytes()),
+          field("limit-bytes", capacity),
+          field("refusals-total", refusals.get()),
+          field("evictions-total", evictions.get()));
+    }
+  }
+}

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.memory;
+
+import io.cairn.spi.environment.ThreadSafe;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory that one client connection holds, as the sum of its charges.
+ *
+ * <p>The account reserves slightly more from {@link ClientMemory} than it holds. Most charges
+ * therefore touch no state that other connections share.
+ *
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> Never.
+ */
+@ThreadSafe
+public final class MemoryAccount implements AutoCloseable {
+  /** An account that counts nothing and refuses nothing, for connections that are not clients'. */
+  public static final MemoryAccount UNLIMITED = new MemoryAccount(null, "", 0, () -> {});
+
+  /** An idle account keeps this reservation, which is enough for one small request. */
+  public static final int SPARE_BYTES = 2048;
+
+  /** Ages are measured in ticks of 2^24 ns, about 17 ms. */
+  private static final int TICK_SHIFT = 24;
+
+  /** The age at which a byte has its full weight. */
+  private static final int FULL_WEIGHT_TICKS = 64;
+
+  private final @Nullable ClientMemory memory;
+  private final String client;
+  private final long fixedBytes;
+  private final Runnable evict;
+
+  // Guarded by this, like the fields of the account's charges.
+  private long heldBytes;
+  private long reservedBytes = SPARE_BYTES;
+
+  /** The part of {@link #heldBytes} that stays charged after the account is closed. */
+  private long lastingBytes;
+
+  /** The sum of bytes times starting tick over all charges. It may overflow; differences do not. */
+  private long byteTicks;
+
+  private long lastChargeNanos;
+  private boolean isEvicted;
+  private boolean isClosed;
+
+  MemoryAccount(@Nullable ClientMemory memory, String client, long fixedBytes, Runnable evict) {
+    this.memory = memory;
+    this.client = client;
+    this.fixedBytes = fixedBytes;
+    this.evict = evict;
+    this.lastChargeNanos = memory == null ? 0 : memory.nanos();
+  }
+
+  /** Creates an empty charge that is released with the account at the latest. */
+  public MemoryCharge newCharge() {
+    return new MemoryCharge(this, false);
+  }
+
+  /**
+   * Creates an empty charge for memory that may outlive the connection, such as a request that the
+   * store has accepted. It counts until it is closed, so its owner must close it on every path.
+   */
+  public MemoryCharge newLastingCharge() {
+    return new MemoryCharge(this, true);
+  }
+
+  /** Whether the connection is about to be closed for its memory, and should not allocate more. */
+  public boolean isEvicted() {
+    if (memory == null) {
+      return false;
+    }
+    synchronized (this) {
+      return isEvicted;
+    }
+  }
+
+  /** Releases all charges except the lasting ones. Closing twice is harmless. */
+  @Override
+  public void close() {
+    if (memory == null) {
+      return;
+    }
+    boolean wasEvicted;
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      wasEvicted = isEvicted;
+      if (!wasEvicted) {
+        memory.departs(reservedBytes());
+      }
+      isClosed = true;
+      memory.reserve(lastingBytes - reservedBytes(), true);
+    }
+    memory.closed(this, wasEvicted);
+  }
+
+  /**
+   * Sets {@code charge} to {@code bytes}, or changes it by {@code bytes} if {@code isRelative}.
+   *
+   * @return false if {@code mayRefuse} and the growth is refused
+   */
+  boolean adjust(MemoryCharge charge, long bytes, boolean isRelative, boolean mayRefuse) {
+    if (memory == null) {
+      return true;
+    }
+    boolean isAdmitted = true;
+    synchronized (this) {
+      long change = isRelative ? Math.max(bytes, -charge.bytes) : bytes - charge.bytes;
+      if (change == 0) {
+        return true;
+      }
+      if (mayRefuse && change > 0 && (isEvicted || isClosed)) {
+        return false;
+      }
+      if (isClosed) {
+        adjustClosed(memory, charge, change);
+      } else if (mayRefuse && !admits(memory, change)) {
+        isAdmitted = false;
+      } else if (!apply(memory, charge, change)) {
+        return true;
+      }
+    }
+    if (isAdmitted) {
+      memory.settle();
+    } else {
+      memory.refused(this);
+    }
+    return isAdmitted;
+  }
+
+  private void adjustClosed(ClientMemory memory, MemoryCharge charge, long change) {
+    charge.bytes += change;
+    if (charge.isLasting) {
+      memory.reserve(change, true);
+    }
+  }
+
+  private boolean admits(ClientMemory memory, long change) {
+    long missing = heldBytes + change - reservedBytes;
+    return missing <= 0
+        || memory.admits(missing, weight(memory.nanos()) + change / FULL_WEIGHT_TICKS);
+  }
+
+  /** Returns whether the reservation has changed. */
+  private boolean apply(ClientMemory memory, MemoryCharge charge, long change) {
+    if (charge.bytes == 0) {
+      lastChargeNanos = memory.nanos();
+      charge.startTick = lastChargeNanos >> TICK_SHIFT;
+    }
+    charge.bytes += change;
+    heldBytes += change;
+    byteTicks += change * charge.startTick;
+    if (charge.isLasting) {
+      lastingBytes += change;
+    }
+    long spare = reservedBytes - heldBytes;
+    if (spare >= 0 && spare <= SPARE_BYTES + heldBytes / 8) {
+      return false;
+    }
+    long wanted = heldBytes + SPARE_BYTES + heldBytes / 16;
+    memory.reserve(wanted - reservedBytes, isEvicted);
+    reservedBytes = wanted;
+    return true;
+  }
+
+  /** The held bytes, each weighted by its age. See {@link ClientMemory}. */
+  synchronized long weight(long nowNanos) {
+    long byteAges = ((nowNanos >> TICK_SHIFT) + 1) * heldBytes - byteTicks;
+    return Math.clamp(byteAges / FULL_WEIGHT_TICKS, 0, heldBytes);
+  }
+
+  synchronized boolean isIdleSince(long nanos) {
+    return heldBytes == 0 && lastChargeNanos - nanos <= 0;
+  }
+
+  synchronized long reservedBytes() {
+    return fixedBytes + reservedBytes;
+  }
+
+  String client() {
+    return client;
+  }
+
+  /** Has the connection closed. Returns false if it is closing already. */
+  boolean evict() {
+    synchronized (this) {
+      if (memory == null || isEvicted || isClosed) {
+        return false;
+      }
+      isEvicted = true;
+      memory.departs(reservedBytes());
+      memory.evicted();
+    }
+    evict.run();
+    return true;
+  }
+}

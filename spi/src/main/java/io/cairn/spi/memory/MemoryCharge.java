@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.memory;
+
+import io.cairn.spi.environment.ThreadSafe;
+
+/**
+ * The size of one thing that is kept for a client, as a part of its {@link MemoryAccount}.
+ *
+ * <p>Use {@link #tryAdd} or {@link #trySet} before allocating something that can be refused. Use
+ * {@link #add} or {@link #set} for memory that is already allocated, and to release memory. These
+ * two always succeed, and may cause the eviction of this or another connection.
+ *
+ * <p>The age of a charge counts from the moment at which it was last empty.
+ *
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> Never.
+ */
+@ThreadSafe
+public final class MemoryCharge implements AutoCloseable {
+  private final MemoryAccount account;
+  final boolean isLasting;
+
+  // Guarded by the account.
+  long bytes;
+  long startTick;
+
+  MemoryCharge(MemoryAccount account, boolean isLasting) {
+    this.account = account;
+    this.isLasting = isLasting;
+  }
+
+  /** Adds {@code count} bytes, or returns false if the client may not have them. */
+  public boolean tryAdd(long count) {
+    return account.adjust(this, count, true, true);
+  }
+
+  /** Sets the size to {@code count} bytes, or returns false if the client may not have them. */
+  public boolean trySet(long count) {
+    return account.adjust(this, count, false, true);
+  }
+
+  /** Adds {@code count} bytes. A negative count releases bytes, but no more than are charged. */
+  public void add(long count) {
+    var _ = account.adjust(this, count, true, false);
+  }
+
+  /** Sets the size to {@code count} bytes. */
+  public void set(long count) {
+    var _ = account.adjust(this, count, false, false);
+  }
+
+  /** Releases all bytes. The charge may be used again. */
+  @Override
+  public void close() {
+    set(0);
+  }
+}
