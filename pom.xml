@@ -66,6 +66,21 @@
     <!-- -DskipTests skips everything; -DskipUnitTests leaves the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- The time limit of each test method and of each setup or teardown method. Long runs raise it. -->
+    <cairn.timeout.seconds>600</cairn.timeout.seconds>
+    <!--
+      Each method runs on a new thread, which JUnit abandons at the limit if it ignores the interrupt.
+      These are not system properties, so that the launchers that tests start do not inherit them.
+    -->
+    <junit.parameters>
+      junit.jupiter.execution.timeout.default = ${cairn.timeout.seconds} s
+      junit.jupiter.execution.timeout.mode = disabled_on_debug
+      junit.jupiter.execution.timeout.thread.mode.default = separate_thread
+      junit.jupiter.execution.timeout.threaddump.enabled = true
+    </junit.parameters>
+    <!-- Ten times that limit for a whole JVM, which covers constructors, extensions and argument sources. -->
+    <surefire.timeout>${cairn.timeout.seconds}0</surefire.timeout>
+    <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
     <!-- A toolchain also if Maven runs on JDK 25: without one, plugins start the "java" of PATH. -->
     <toolchain.useJdk>Never</toolchain.useJdk>
     <!-- Modules that are only for this build set it to true. -->
@@ -516,6 +531,9 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <properties>
+              <configurationParameters>${junit.parameters}</configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -557,6 +575,9 @@
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
+            <properties>
+              <configurationParameters>${junit.parameters}</configurationParameters>
+            </properties>
             <!-- The reports name a random test with its seed, as it names itself; the console does not. -->
             <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
               <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>

@@ -9,15 +9,12 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that start again with a data directory on which nothing depends. */
-@Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class BeginAnewTest {
   @TempDir Path scratch;
   private Path logs = Path.of("unset");

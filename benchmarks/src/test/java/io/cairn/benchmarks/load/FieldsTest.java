@@ -11,10 +11,8 @@ import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.ResponseHeader;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Against protobuf's own encoding, and a server of grpc-java. */
-@Timeout(60)
 final class FieldsTest {
   private static final double SECONDS_MAX = 30;
 

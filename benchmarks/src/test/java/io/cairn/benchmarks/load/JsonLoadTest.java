@@ -19,12 +19,10 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against the HTTP server of the JDK in place of a gateway. */
-@Timeout(60)
 final class JsonLoadTest {
   private static final double SECONDS_MAX = 30;
 

@@ -29,7 +29,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Readers on real threads while states are installed one after the other. */
 final class InstallStressTest {
@@ -38,7 +37,6 @@ final class InstallStressTest {
   private static final int KEYS = 30;
 
   @Test
-  @Timeout(120)
   void everyReadSeesOneRevisionWhole() throws Exception {
     AtomicReference<@Nullable Throwable> broken = new AtomicReference<>();
     ThreadLanes lanes =
