@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * while it matters: while writes arrive, and while it is near the quota, because compaction or
  * defragmentation may then reduce it at any time. Between two samples, admitted writes are added
  * with their estimated cost.
+ *
+ * <p>The alarm stops writes on all members until an operator clears it. So only a recent size of a
+ * working engine may raise it.
  */
 @ThreadSafe
 public final class EngineQuota implements Quota {
@@ -102,21 +105,20 @@ public final class EngineQuota implements Quota {
   }
 
   private void sample() {
-    boolean busy = admitted.sum() > 0;
-    measure();
     sampling.set(false);
-    if (busy || sampledBytes > quotaBytes / 10 * 9) {
-      sampleSoon();
-    }
+    measure();
   }
 
   private void measure() {
-    admitted.reset();
+    boolean busy = admitted.sumThenReset() > 0;
     try {
       sampledBytes = engine.size().inUseBytes();
-    } catch (StorageException.Refused closed) {
-      // The member is stopping and accepts no more writes.
-      sampledBytes = Long.MAX_VALUE / 2;
+    } catch (StorageException.Refused failedOrClosed) {
+      // This member is about to stop, and its engine says nothing about the size of the store.
+      sampledBytes = 0;
+    }
+    if (busy || sampledBytes > quotaBytes / 10 * 9) {
+      sampleSoon();
     }
   }
 

@@ -118,6 +118,32 @@ final class EngineQuotaTest {
     assertThat(proposer.commands).isEmpty();
   }
 
+  /** A leader whose engine has failed still proposes until it has handed over. */
+  @Test
+  void failedEngineRaisesNoAlarm() {
+    time.run();
+    assertThat(quota.exceededBy(1)).isNull();
+
+    engine.hasFailed = true;
+    time.passMillis(100);
+
+    assertThat(quota.exceededBy(1)).isNull();
+    assertThat(proposer.commands).isEmpty();
+  }
+
+  /** The member was down while the others compacted, and has caught up since. */
+  @Test
+  void sizeAtTheStartRaisesNoAlarmAfterTheEngineHasShrunk() {
+    engine.size = new StorageSize(Long.MAX_VALUE, QUOTA);
+    time.run();
+
+    engine.size = new StorageSize(Long.MAX_VALUE, 10);
+    time.passMillis(200);
+
+    assertThat(quota.exceededBy(1)).isNull();
+    assertThat(proposer.commands).isEmpty();
+  }
+
   @Test
   void negativeQuotaIsNone() {
     EngineQuota unlimited = quota(-1);

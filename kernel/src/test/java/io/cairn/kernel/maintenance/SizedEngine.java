@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import java.util.List;
@@ -11,10 +12,14 @@ import java.util.List;
 final class SizedEngine implements StorageEngine {
   StorageSize size = new StorageSize(0, 0);
   int asked;
+  boolean hasFailed;
 
   @Override
   public StorageSize size() {
     asked++;
+    if (hasFailed) {
+      throw new StorageException.Refused("an earlier commit failed");
+    }
     return size;
   }
 
