@@ -41,7 +41,7 @@ final class LogDirectory {
       return;
     }
     Path target = wanted.get().toAbsolutePath().normalize();
-    if (target.equals(link.toAbsolutePath().normalize())) {
+    if (isLink(target)) {
       return; // Where it lies anyway; scripts for etcd name it.
     }
     if (Files.isDirectory(link)) {
@@ -60,6 +60,34 @@ final class LogDirectory {
     requireUnused(target);
     var _ = Files.createSymbolicLink(link, target);
     disk.syncDirectory(MemberDirectory.MEMBER);
+  }
+
+  /**
+   * The refusal of a member that has run and has no log. It would vote and accept entries as if it
+   * had never acknowledged any.
+   *
+   * @param wanted the directory that the operator has named, if any
+   */
+  StartException lost(Optional<Path> wanted) throws IOException {
+    String found;
+    if (Files.isSymbolicLink(link)) {
+      found = "'%s' has no log files; is its disk mounted?".formatted(Files.readSymbolicLink(link));
+    } else if (wanted.isPresent() && !isLink(wanted.get())) {
+      found =
+          "'%s' has no log files; if they are in --wal-dir=%s, make it a symbolic link to there."
+              .formatted(link, wanted.get());
+    } else {
+      found = "'%s' has no log files.".formatted(link);
+    }
+    return new StartException(
+        "this member has run before, but its log is missing: "
+            + found
+            + " If the log is lost, remove the member from its cluster and add it again with an"
+            + " empty data directory, or restore a backup if it is the only member");
+  }
+
+  private boolean isLink(Path wanted) {
+    return wanted.toAbsolutePath().normalize().equals(link.toAbsolutePath().normalize());
   }
 
   /**
@@ -87,7 +115,8 @@ final class LogDirectory {
     try (Stream<Path> files = Files.list(target)) {
       if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {
         throw new StartException(
-            "--wal-dir=%s holds the log of another member; name an empty directory"
+            ("--wal-dir=%s holds the log of another member, or of this one if its data directory is"
+                    + " missing; mount or restore the data directory, or name an empty --wal-dir")
                 .formatted(target));
       }
     }

@@ -85,6 +85,9 @@ final class MemberHome implements AutoCloseable {
       lock = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
       Optional<MemberIdentity> found = directory.read();
       if (found.isPresent() && beginsAnew(found.get(), durable)) {
+        if (found.get().boot() > 0) {
+          directory.markUnstarted(found.get());
+        }
         logDirectory.remove(stoppedMember::ownsLogFile);
         directory.forget();
         found = Optional.empty();
@@ -92,6 +95,9 @@ final class MemberHome implements AutoCloseable {
       Bootstrap bootstrap;
       if (found.isPresent()) {
         log.info("server has already been initialized", field("data-dir", shown));
+        if (!stoppedMember.hasLog(disk)) {
+          throw logDirectory.lost(config.walDir());
+        }
         identity = directory.boot(found.get(), config.backend());
         bootstrap = founding.known(disk);
       } else {

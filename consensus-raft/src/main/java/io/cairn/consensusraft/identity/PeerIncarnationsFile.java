@@ -51,9 +51,12 @@ public final class PeerIncarnationsFile {
     return name.equals(NAME) || name.equals(UNFINISHED);
   }
 
-  /** Whether the file records any other member. */
-  public boolean knowsOthers() throws IOException {
-    return !read().seen().isEmpty();
+  /**
+   * Whether the member may have met another one. Every start writes the file, so a missing file may
+   * have recorded one.
+   */
+  public boolean mayKnowOthers() throws IOException {
+    return !disk.exists(path()) || !read().seen().isEmpty();
   }
 
   public Content read() throws IOException {

@@ -150,11 +150,11 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   /**
-   * Whether the member whose data directory {@code disk} holds has met other members, which then
-   * rely on the entries that its log has acknowledged. For a member that is not running.
+   * Whether the member whose data directory {@code disk} holds may have met other members, which
+   * then rely on the entries that its log has acknowledged. For a member that is not running.
    */
   public static boolean hasMetOthers(Disk disk) throws IOException {
-    return new PeerIncarnationsFile(disk, DIRECTORY).knowsOthers();
+    return new PeerIncarnationsFile(disk, DIRECTORY).mayKnowOthers();
   }
 
   /**

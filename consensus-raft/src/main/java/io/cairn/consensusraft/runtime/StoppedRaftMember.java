@@ -17,6 +17,11 @@ final class StoppedRaftMember implements StoppedMember {
   }
 
   @Override
+  public boolean hasLog(Disk disk) throws IOException {
+    return Wal.exists(disk, RaftConsensus.DIRECTORY);
+  }
+
+  @Override
   public boolean ownsLogFile(String name) {
     return Wal.owns(name) || PeerIncarnationsFile.owns(name);
   }

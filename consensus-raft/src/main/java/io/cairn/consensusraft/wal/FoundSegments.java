@@ -4,8 +4,6 @@ package io.cairn.consensusraft.wal;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +53,7 @@ final class FoundSegments implements AutoCloseable {
       sequence =
           Long.parseUnsignedLong(name.substring(0, name.length() - WalFormat.SUFFIX.length()), 16);
     } catch (NumberFormatException e) {
-      throw new IOException("'" + path + "' is no segment of the log; move it away", e);
+      throw new IOException("'" + path + "' is not a log segment; remove it from the directory", e);
     }
     DiskFile file = disk.open(path);
     segments.put(sequence, new Segment(sequence, path, file, WalFormat.salt(identity, sequence)));
@@ -69,9 +67,7 @@ final class FoundSegments implements AutoCloseable {
   }
 
   private void classify(Segment segment) throws IOException {
-    ByteBuffer head = ByteBuffer.allocate(WalFormat.FIRST_BATCH).order(ByteOrder.LITTLE_ENDIAN);
-    segment.read(0, head);
-    SegmentHeader header = SegmentHeader.read(segment.path(), head.flip());
+    SegmentHeader header = SegmentHeader.read(segment);
     if (header == null) {
       return;
     }
@@ -83,7 +79,7 @@ final class FoundSegments implements AutoCloseable {
               + header.identity()
               + ", but this is "
               + identity
-              + "; start the member with the data directory that is its own");
+              + "; start the member with its own data directory");
     }
     if (header.sequence() != segment.sequence()) {
       throw new WalDamagedException(
@@ -98,7 +94,8 @@ final class FoundSegments implements AutoCloseable {
    * whether the missing segments had been compacted away.
    *
    * <p>Segments are prepared in order, each durable before the next, and the log never recycles the
-   * one that it writes to. So a missing segment before a prepared one had been in use.
+   * one that it writes to. So a missing segment before a prepared one had been in use. If the
+   * newest segments are all missing, the last remaining one is marked as continued.
    */
   private void passGap() throws IOException {
     long newest = used.isEmpty() ? 0 : used.lastKey();
@@ -112,6 +109,12 @@ final class FoundSegments implements AutoCloseable {
     }
     if (used.isEmpty()) {
       return;
+    }
+    if (used.lastEntry().getValue().isContinued() && newest == highestSequence()) {
+      throw new WalDamagedException(
+          options.directory() + "/" + WalFormat.fileName(newest + 1),
+          0,
+          "no file, though the log continues there");
     }
     for (long sequence = segments.firstKey(); sequence <= used.lastKey(); sequence++) {
       if (used.containsKey(sequence)) {

@@ -40,6 +40,11 @@ final class Replay {
     this.contentBytesMax = contentBytesMax;
   }
 
+  /** Sets the last index of the segments before the first one that is read. */
+  void beginAfter(long index) {
+    lastIndex = index;
+  }
+
   /** Adds the intact batch at {@code at}, whose place in the log is {@code position}. */
   void take(BatchReader reader, int at, Position position) {
     commit = Math.max(commit, reader.commit(at));
@@ -131,7 +136,7 @@ final class Replay {
 
   /** Whether all entries behind that index were found. */
   boolean isComplete() {
-    return runs.first(cutIndex + 1) <= cutIndex + 1;
+    return runs.first(lastIndex + 1) <= cutIndex + 1;
   }
 
   /** The accumulated state; {@code fresh} if the log has never been written to. */

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wal;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -10,54 +12,92 @@ import org.jspecify.annotations.Nullable;
  *
  * @param previousEnd where the log ended in the segment before when this one was taken into use
  * @param chain the last checksum there
+ * @param previousIndex the last index of the log at that time; 0 if it was not recorded
+ * @param isContinued whether the log has moved on to the next segment, whose file must then exist
  */
-record SegmentHeader(WalIdentity identity, long sequence, Position previousEnd, int chain) {
+record SegmentHeader(
+    WalIdentity identity,
+    long sequence,
+    Position previousEnd,
+    int chain,
+    long previousIndex,
+    boolean isContinued) {
 
   private static final int USED_BYTES = WalFormat.HEADER_BYTES;
 
   /** Writes both copies at the buffer's position, which must be 0, and advances it. */
   void write(ByteBuffer out) {
-    for (int copy = 0; copy < 2; copy++) {
-      int at = copy * WalFormat.HEADER_BYTES;
-      out.putLong(at + 4, WalFormat.SEGMENT_MAGIC);
-      out.putInt(at + 12, WalFormat.VERSION);
-      out.putInt(at + 16, 0); // The id of the segment's encryption key; none yet.
-      out.putLong(at + 24, identity.clusterId());
-      out.putLong(at + 32, identity.memberId());
-      out.putLong(at + 40, identity.incarnation());
-      out.putLong(at + 48, sequence);
-      out.putLong(at + 56, WalFormat.salt(identity, sequence));
-      out.putLong(at + 64, previousEnd.sequence());
-      out.putLong(at + 72, previousEnd.offset());
-      out.putInt(at + 80, chain);
-      for (int i = at + 84; i < at + WalFormat.HEADER_BYTES; i++) {
-        out.put(i, (byte) 0);
-      }
-      out.putInt(at + 20, 0);
-      out.putInt(at, checksum(out, at));
-    }
+    writeCopy(out, 0);
+    writeCopy(out, WalFormat.HEADER_BYTES);
     out.position(WalFormat.FIRST_BATCH);
   }
 
+  /**
+   * Records in {@code segment} that the log continues in the next one; the caller syncs. Only the
+   * second copy is rewritten, so a torn write leaves the first one.
+   */
+  static void markContinued(Segment segment) throws IOException {
+    SegmentHeader header = read(segment);
+    if (header == null) {
+      throw new WalDamagedException(segment.path(), 0, "no valid header");
+    }
+    ByteBuffer copy = ByteBuffer.allocate(WalFormat.HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    new SegmentHeader(
+            header.identity,
+            header.sequence,
+            header.previousEnd,
+            header.chain,
+            header.previousIndex,
+            true)
+        .writeCopy(copy, 0);
+    segment.file().write(WalFormat.HEADER_BYTES, copy);
+  }
+
   /** Reads the header of a segment from its file; null if neither copy is intact. */
-  static @Nullable SegmentHeader read(String file, ByteBuffer in) throws WalDamagedException {
-    for (int copy = 0; copy < 2; copy++) {
-      int at = copy * WalFormat.HEADER_BYTES;
+  static @Nullable SegmentHeader read(Segment segment) throws IOException {
+    ByteBuffer in = ByteBuffer.allocate(WalFormat.FIRST_BATCH).order(ByteOrder.LITTLE_ENDIAN);
+    segment.read(0, in);
+    in.flip();
+    // The second copy comes first, because only that one is marked as continued.
+    for (int at = WalFormat.HEADER_BYTES; at >= 0; at -= WalFormat.HEADER_BYTES) {
       if (in.getLong(at + 4) != WalFormat.SEGMENT_MAGIC || in.getInt(at) != checksum(in, at)) {
         continue;
       }
       int version = in.getInt(at + 12);
       if (version != WalFormat.VERSION) {
         throw new WalDamagedException(
-            file, at, "format version " + version + " instead of " + WalFormat.VERSION);
+            segment.path(), at, "format version " + version + " instead of " + WalFormat.VERSION);
       }
-      WalIdentity identity =
-          new WalIdentity(in.getLong(at + 24), in.getLong(at + 32), in.getLong(at + 40));
-      long sequence = in.getLong(at + 48);
-      Position previous = new Position(in.getLong(at + 64), in.getLong(at + 72));
-      return new SegmentHeader(identity, sequence, previous, in.getInt(at + 80));
+      return new SegmentHeader(
+          new WalIdentity(in.getLong(at + 24), in.getLong(at + 32), in.getLong(at + 40)),
+          in.getLong(at + 48),
+          new Position(in.getLong(at + 64), in.getLong(at + 72)),
+          in.getInt(at + 80),
+          in.getLong(at + 88),
+          in.getInt(at + 84) != 0);
     }
     return null;
+  }
+
+  private void writeCopy(ByteBuffer out, int at) {
+    out.putLong(at + 4, WalFormat.SEGMENT_MAGIC);
+    out.putInt(at + 12, WalFormat.VERSION);
+    out.putInt(at + 16, 0); // The id of the segment's encryption key; none yet.
+    out.putInt(at + 20, 0);
+    out.putLong(at + 24, identity.clusterId());
+    out.putLong(at + 32, identity.memberId());
+    out.putLong(at + 40, identity.incarnation());
+    out.putLong(at + 48, sequence);
+    out.putLong(at + 56, WalFormat.salt(identity, sequence));
+    out.putLong(at + 64, previousEnd.sequence());
+    out.putLong(at + 72, previousEnd.offset());
+    out.putInt(at + 80, chain);
+    out.putInt(at + 84, isContinued ? 1 : 0);
+    out.putLong(at + 88, previousIndex);
+    for (int i = at + 96; i < at + WalFormat.HEADER_BYTES; i++) {
+      out.put(i, (byte) 0);
+    }
+    out.putInt(at, checksum(out, at));
   }
 
   private static int checksum(ByteBuffer buffer, int at) {

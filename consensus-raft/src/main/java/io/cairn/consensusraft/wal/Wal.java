@@ -161,6 +161,11 @@ public final class Wal implements AutoCloseable {
     }
   }
 
+  /** Whether {@code directory} has a segment, as it does once the log has been opened. */
+  public static boolean exists(Disk disk, String directory) throws IOException {
+    return disk.list(directory).stream().anyMatch(name -> name.endsWith(WalFormat.SUFFIX));
+  }
+
   /** Whether a file of that name in the log's directory belongs to the log. */
   public static boolean owns(String name) {
     return name.endsWith(WalFormat.SUFFIX) || SegmentPreparer.owns(name);
@@ -407,21 +412,23 @@ public final class Wal implements AutoCloseable {
       }
       return;
     }
-    Position end = Position.NOWHERE;
-    if (!segments.isEmpty()) {
-      end = new Position(current().sequence(), offset);
-      if (unsynced) {
-        // A segment may be used only if all before it are durable; otherwise a crash could leave a
-        // gap.
-        current().file().sync();
-        durable = end;
-      }
-    }
     Segment next = preparer.take();
+    Segment previous = segments.peekLast();
     segments.addLast(next);
+    Position end = Position.NOWHERE;
+    if (previous != null) {
+      end = new Position(previous.sequence(), offset);
+      // Without the mark, a log that has lost its newest files would pass for a complete one.
+      SegmentHeader.markContinued(previous);
+      // A segment may be used only if all before it are durable; otherwise a crash could leave a
+      // gap.
+      previous.file().sync();
+      durable = end;
+    }
     offset = 0;
     batchOffset = WalFormat.FIRST_BATCH;
-    writer.begin(new SegmentHeader(identity, next.sequence(), end, chain));
+    writer.begin(
+        new SegmentHeader(identity, next.sequence(), end, chain, runs.last(cutIndex), false));
     addBase();
     addState();
     InvariantViolation.check(

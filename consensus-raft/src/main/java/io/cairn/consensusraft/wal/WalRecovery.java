@@ -113,6 +113,7 @@ final class WalRecovery implements AutoCloseable {
   private void readUsed(Segment segment, SegmentHeader header) throws IOException {
     if (usedSegments.isEmpty()) {
       chain = header.chain();
+      replay.beginAfter(header.previousIndex());
     } else if (!header.previousEnd().equals(end) || header.chain() != chain) {
       Segment previous = usedSegments.getLast();
       throw new WalDamagedException(previous.path(), end.offset(), "an invalid record");
@@ -211,10 +212,7 @@ final class WalRecovery implements AutoCloseable {
     throw new WalDamagedException(
         usedSegments.getFirst().path(),
         WalFormat.FIRST_BATCH,
-        "entry "
-            + replay.runs().first(0)
-            + " is the first one, though the log was cut only at "
-            + replay.cutIndex());
+        "no entry " + (replay.cutIndex() + 1) + ", which an earlier segment must have held");
   }
 
   private void load(Segment segment) throws IOException {

@@ -16,7 +16,8 @@
  * <pre>
  * segment  = header, the same header again, batch...
  * header   = crc, magic, version, key id, cluster, member, incarnation, sequence, salt,
- *            previous sequence, previous end, chain                     512 bytes in all
+ *            previous sequence, previous end, chain, continued,
+ *            previous index                                             512 bytes in all
  * batch    = crc, magic, body length, frame count, durable sequence, durable offset, commit,
  *            chain, key id                                              48 bytes, then its frames
  * frame    = crc, length, term, index, kind, format, flags, 0, key id   32 bytes, then the payload,

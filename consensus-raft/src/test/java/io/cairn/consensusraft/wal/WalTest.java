@@ -13,10 +13,12 @@ import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.ManualLane;
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.Binding;
+import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.PowerCut;
 import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +26,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WalTest {
   private static final WalIdentity IDENTITY = new WalIdentity(1, 2, 3);
@@ -380,6 +384,61 @@ final class WalTest {
         .isInstanceOf(WalDamagedException.class);
 
     assertThat(disk.openFiles()).isZero();
+  }
+
+  /** The last segment in use holds only votes, so no entry in it shows what came before. */
+  @ParameterizedTest(name = "compacted up to {0}")
+  @ValueSource(longs = {0, 400})
+  void anySubsetOfSegmentsIsRefusedUnlessNothingIsLost(long compacted) throws IOException {
+    RecoveredLog whole;
+    try (Wal wal = open(0)) {
+      fillSegments(wal);
+      wal.cut(compacted, Configuration.EMPTY);
+      String newest =
+          disk.paths().stream().filter(path -> path.endsWith(".wal")).toList().getLast();
+      String prepared =
+          "wal/" + WalFormat.fileName(Long.parseLong(newest.substring(4, 20), 16) + 1);
+      for (long term = 2; !disk.exists(prepared); term++) {
+        append(wal, 7, term);
+        wal.sync();
+        background.runAll();
+      }
+    }
+    try (Wal wal = open(0)) {
+      whole = wal.recovered();
+    }
+    List<String> segments = disk.paths().stream().filter(path -> path.endsWith(".wal")).toList();
+    int opened = 0;
+
+    // The caller detects a log without any segment: see Wal.exists.
+    for (int kept = 1; kept < 1 << segments.size(); kept++) {
+      VirtualDisk rest = new VirtualDisk();
+      rest.createDirectories("wal");
+      for (int i = 0; i < segments.size(); i++) {
+        if ((kept >> i & 1) != 0) {
+          copy(segments.get(i), rest);
+        }
+      }
+      String left = rest.paths().toString();
+      try (Wal wal = Wal.open(rest, OPTIONS, IDENTITY, new ManualLane(), new SilentLog(), 0)) {
+        assertThat(wal.recovered().hardState()).as(left).isEqualTo(whole.hardState());
+        assertThat(wal.recovered().entries()).as(left).isEqualTo(whole.entries());
+        opened++;
+      } catch (WalDamagedException refusal) {
+        assertThat(refusal).as(left).hasMessageContaining("remove this member");
+      }
+    }
+
+    assertThat(opened).as("with both prepared segments, the first, or none").isEqualTo(3);
+  }
+
+  private void copy(String path, VirtualDisk target) throws IOException {
+    try (DiskFile from = disk.open(path);
+        DiskFile to = target.create(path)) {
+      ByteBuffer content = ByteBuffer.allocate(OPTIONS.segmentBytes());
+      from.read(0, content);
+      to.write(0, content.flip());
+    }
   }
 
   @Test

@@ -77,7 +77,7 @@ public final class MemberDirectory {
   /** Creates the directory of a new member, with boot counter 1. */
   public MemberIdentity create(String backend, long clusterId, long memberId, long incarnation)
       throws IOException {
-    return create(new MemberIdentity(backend, clusterId, memberId, incarnation, 1));
+    return boot(createUnstarted(backend, clusterId, memberId, incarnation), backend);
   }
 
   /**
@@ -86,15 +86,23 @@ public final class MemberDirectory {
    */
   public MemberIdentity createUnstarted(
       String backend, long clusterId, long memberId, long incarnation) throws IOException {
-    return create(new MemberIdentity(backend, clusterId, memberId, incarnation, 0));
-  }
-
-  private MemberIdentity create(MemberIdentity identity) throws IOException {
+    MemberIdentity identity = new MemberIdentity(backend, clusterId, memberId, incarnation, 0);
     disk.createDirectories(MEMBER);
     disk.syncDirectory("");
-    listing.replaceCurrent(new EngineListing.Current(FIRST_ENGINE, null));
+    // FORMAT comes first, so that any other file without it is evidence of a loss.
     SmallFile.replace(disk, FORMAT, text(identity));
+    useFirstEngine();
     return identity;
+  }
+
+  /** Completes a restored directory, whose first engine and log are durable. */
+  void completeRestored(MemberIdentity identity) throws IOException {
+    useFirstEngine();
+    SmallFile.replace(disk, FORMAT, text(identity.withBoot(1)));
+  }
+
+  private void useFirstEngine() throws IOException {
+    listing.replaceCurrent(new EngineListing.Current(FIRST_ENGINE, null));
   }
 
   /**
@@ -109,6 +117,9 @@ public final class MemberDirectory {
           "the data directory '%s' was written by backend '%s' and cannot be opened with backend '%s'; 'cairnutl migrate' converts it"
               .formatted(shownPath, identity.backend(), backend));
     }
+    if (identity.boot() == 0 && !listing.hasCurrent()) {
+      useFirstEngine(); // The creation of the directory was interrupted.
+    }
     makeRoom();
     MemberIdentity next = identity.nextBoot();
     SmallFile.replace(disk, FORMAT, text(next));
@@ -121,6 +132,14 @@ public final class MemberDirectory {
     if (listing.hasCurrent() && disk.freeBytes() < FREE_BYTES_MIN) {
       listing.removeUnfinished(listing.readCurrent().number());
     }
+  }
+
+  /**
+   * Records that nothing depends on the directory, before its parts are removed. Otherwise a start
+   * after an interrupted removal would report them as lost.
+   */
+  public void markUnstarted(MemberIdentity identity) throws IOException {
+    SmallFile.replace(disk, FORMAT, text(identity.withBoot(0)));
   }
 
   /**
@@ -171,9 +190,8 @@ public final class MemberDirectory {
                   + " for its end, or remove the directory and restore again")
               .formatted(shownPath));
     }
-    // CURRENT is written before FORMAT: without FORMAT it is left from an interrupted first start.
     for (String name : content) {
-      if (!name.equals("CURRENT") && !name.endsWith(".tmp") && !name.equals("LOCK")) {
+      if (!name.endsWith(".tmp") && !name.equals("LOCK")) {
         throw damaged(FORMAT, "the file is missing, yet there is '" + name + "'");
       }
     }

@@ -16,7 +16,11 @@ public record MemberIdentity(
     String backend, long clusterId, long memberId, long incarnation, long boot) {
   /** The identity at the next start. */
   public MemberIdentity nextBoot() {
-    return new MemberIdentity(backend, clusterId, memberId, incarnation, boot + 1);
+    return withBoot(boot + 1);
+  }
+
+  MemberIdentity withBoot(long other) {
+    return new MemberIdentity(backend, clusterId, memberId, incarnation, other);
   }
 
   MemberIdentity withBackend(String other) {

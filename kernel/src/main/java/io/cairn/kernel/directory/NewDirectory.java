@@ -45,9 +45,7 @@ public final class NewDirectory {
    */
   public void complete(MemberIdentity identity) throws IOException {
     disk.syncDirectory(EngineListing.folder(MemberDirectory.FIRST_ENGINE));
-    var _ =
-        directory.create(
-            identity.backend(), identity.clusterId(), identity.memberId(), identity.incarnation());
+    directory.completeRestored(identity);
     disk.remove(MARK);
     disk.syncDirectory(MemberDirectory.MEMBER);
   }

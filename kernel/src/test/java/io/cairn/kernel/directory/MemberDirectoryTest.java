@@ -88,7 +88,7 @@ final class MemberDirectoryTest {
     assertThatThrownBy(directory::read)
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("FORMAT")
-        .hasMessageContaining("engine-1");
+        .hasMessageContaining("'member/FORMAT'");
   }
 
   @Test
@@ -98,6 +98,17 @@ final class MemberDirectoryTest {
     Files.writeString(format, Files.readString(format).replace("cairn 1", "cairn 9"));
 
     assertThatThrownBy(directory::read).hasMessageContaining("has format 9");
+  }
+
+  @Test
+  void interruptedCreationIsCompletedByTheNextStart() throws Exception {
+    MemberIdentity made = directory.createUnstarted("memory", 1, 2, 3);
+    Files.delete(data.resolve("member/CURRENT"));
+
+    directory.boot(directory.read().orElseThrow(), "memory");
+
+    assertThat(directory.read()).hasValue(made.nextBoot());
+    assertThat(data.resolve("member/CURRENT")).hasContent("engine-1");
   }
 
   @Test

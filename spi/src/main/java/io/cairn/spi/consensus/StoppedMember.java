@@ -20,6 +20,15 @@ public interface StoppedMember {
   boolean hasMetOthers(Disk disk) throws IOException;
 
   /**
+   * Whether the data directory that {@code disk} holds has a log, even an empty one. The server
+   * asks this only about a member that has run, and refuses to start it without a log. The default
+   * leaves that check to the engine.
+   */
+  default boolean hasLog(Disk disk) throws IOException {
+    return true;
+  }
+
+  /**
    * Whether a file in the folder of the log is the engine's own. An operator may have chosen a
    * folder with other files in it. They stay when a member that has promised nothing begins anew.
    *
