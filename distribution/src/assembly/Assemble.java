@@ -45,8 +45,9 @@ import java.util.zip.ZipOutputStream;
  * and the archive's path as arguments.
  */
 final class Assemble {
-  /** Beside Java SE: allocated bytes for metrics, SRV records for discovery, signals. */
-  private static final String MODULES = "java.se,jdk.management,jdk.naming.dns,jdk.unsupported";
+  /** Java SE, and: allocated bytes for metrics, SRV records, TCP keep-alive, signals. */
+  private static final String MODULES =
+      "java.se,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported";
 
   private static final String NATIVE_SUFFIXES = ".*\\.(so|jnilib|dylib|dll)$";
 

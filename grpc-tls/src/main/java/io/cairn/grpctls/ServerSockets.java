@@ -9,7 +9,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -49,16 +48,12 @@ public final class ServerSockets {
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel connection) {
+            TcpKeepAlive.enable(connection);
             connection.pipeline().addLast(handler.apply(connection));
             var _ = connections.add(connection);
           }
         });
     Path file = address.socket().orElse(null);
-    if (file == null) {
-      // A client that vanishes while it watches would otherwise keep its connection until there is
-      // an event for it.
-      listener.childOption(ChannelOption.SO_KEEPALIVE, true);
-    }
     try {
       ChannelFuture bound =
           listener.bind(file == null ? address.address() : UnixSocket.prepare(file));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import io.cairn.grpctls.TcpKeepAlive;
 import io.cairn.grpctls.TlsDialer;
 import io.cairn.http2.HeaderField;
 import io.cairn.http2.Http2Handler;
@@ -83,6 +84,7 @@ final class Dialer {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+      TcpKeepAlive.enable(context.channel());
       context.pipeline().replace(this, null, next);
     }
   }
