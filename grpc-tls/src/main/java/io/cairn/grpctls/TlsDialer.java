@@ -6,10 +6,15 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Adds TLS to an outgoing connection. */
 public final class TlsDialer implements TlsHandshake.Outcome {
+  /** How long a handshake may take. */
+  public static final long HANDSHAKE_MILLIS_MAX =
+      TimeUnit.SECONDS.toMillis(TlsHandshake.SECONDS_MAX);
+
   private static final Executor TASKS = TlsHandshake.threads("outgoing");
 
   private final Consumer<String> whenFailed;
@@ -29,10 +34,9 @@ public final class TlsDialer implements TlsHandshake.Outcome {
       TlsEngines engines,
       String host,
       int port,
-      long timeoutMillis,
       Consumer<String> whenFailed) {
     return new TlsHandshake(
-        engines, engines.engine(host, port), TASKS, timeoutMillis, next, new TlsDialer(whenFailed));
+        engines, engines.engine(host, port), TASKS, next, new TlsDialer(whenFailed));
   }
 
   @Override

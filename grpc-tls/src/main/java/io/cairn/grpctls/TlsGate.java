@@ -34,9 +34,6 @@ public final class TlsGate {
   /** The first byte of a TLS connection. */
   private static final int HANDSHAKE_RECORD = 0x16;
 
-  /** etcd's time limit. */
-  private static final long HANDSHAKE_SECONDS_MAX = 10;
-
   /** Far more than the handshakes in progress when all clients reconnect at once. */
   static final int UNFINISHED_MAX = 4096;
 
@@ -135,8 +132,8 @@ public final class TlsGate {
           context
               .executor()
               .schedule(
-                  () -> reject(context, "no data for " + HANDSHAKE_SECONDS_MAX + " s"),
-                  HANDSHAKE_SECONDS_MAX,
+                  () -> reject(context, "no data for " + TlsHandshake.SECONDS_MAX + " s"),
+                  TlsHandshake.SECONDS_MAX,
                   TimeUnit.SECONDS);
     }
 
@@ -179,7 +176,6 @@ public final class TlsGate {
               present,
               engineFor(present, context.channel().remoteAddress()),
               tasks,
-              TimeUnit.SECONDS.toMillis(HANDSHAKE_SECONDS_MAX),
               next,
               this);
       context.pipeline().replace(this, null, handshake);

@@ -16,6 +16,9 @@ import javax.net.ssl.SSLEngine;
 
 /** Adds TLS before itself and waits until the handshake has succeeded or failed. */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
+  /** etcd's time limit, on both sides of a connection. */
+  static final long SECONDS_MAX = 10;
+
   private static final long IDLE_SECONDS = 30;
 
   /** With one, puts that keep two processors busy would leave it too little of them. */
@@ -47,7 +50,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       TlsEngines engines,
       SSLEngine engine,
       Executor tasks,
-      long timeoutMillis,
       ChannelHandler next,
       Outcome outcome) {
     this.engines = engines;
@@ -55,7 +57,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     this.tls = new SslHandler(engine, steps);
     this.next = next;
     this.outcome = outcome;
-    tls.setHandshakeTimeoutMillis(timeoutMillis);
+    tls.setHandshakeTimeout(SECONDS_MAX, TimeUnit.SECONDS);
   }
 
   /**

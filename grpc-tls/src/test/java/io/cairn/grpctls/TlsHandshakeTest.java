@@ -56,7 +56,6 @@ final class TlsHandshakeTest {
                 new UnreadableNames(),
                 engine,
                 Runnable::run,
-                1000,
                 new ChannelInboundHandlerAdapter(),
                 new Outcomes()));
 

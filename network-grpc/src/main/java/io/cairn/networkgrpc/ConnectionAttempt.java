@@ -1,40 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import io.cairn.grpctls.TlsDialer;
 import io.cairn.http2.HeaderField;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a {@link Link}. Passes its events to the link, which ignores former attempts. */
+/**
+ * One call of a {@link Link}. It passes its events to the link, which ignores former attempts.
+ * Until it is {@link #established}, it fails when its deadline passes or its host name moves.
+ */
 @OnLane("peer-network")
 final class ConnectionAttempt implements OutgoingCall.Listener {
+  /**
+   * How often a name is looked up while nothing answers at its address, and how long a look-up may
+   * take if an earlier one has found an address.
+   */
+  static final long LOOK_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final Link link;
-  private final NetworkLoop loop;
+  private final PeerEnvironment environment;
   private final PeerUrl url;
+
+  /** The addresses of the host when the attempt began. */
+  private final List<InetSocketAddress> addresses;
+
   private final OutgoingCall call;
+  private final Scheduler.Cancellable deadline;
+  private boolean isPending = true;
 
   /**
-   * Begins to connect to {@code address}, which is one of {@code url}.
+   * Begins to connect to one of {@code addresses}, which are those of the target's host.
    *
-   * @throws IOException if the URL requires TLS and this member has no certificate
+   * @throws IOException if there is no address, or if the URL requires TLS and this member has no
+   *     certificate
    */
   ConnectionAttempt(
       Link link,
       PeerEnvironment environment,
-      PeerUrl url,
-      InetSocketAddress address,
+      DialSchedule.Target target,
+      List<InetSocketAddress> addresses,
       String path,
       Handshake handshake)
       throws IOException {
+    if (addresses.isEmpty()) {
+      throw new UnknownHostException("no address is known for this name");
+    }
     this.link = link;
-    this.loop = environment.loop();
-    this.url = url;
+    this.environment = environment;
+    this.url = target.url();
+    this.addresses = addresses;
     this.call =
-        environment.dialer().call(url, address, path, List.of(PeerMethods.hello(handshake)), this);
+        environment
+            .dialer()
+            .call(url, target.choose(addresses), path, List.of(PeerMethods.hello(handshake)), this);
+    this.deadline = after(TimeUnit.MILLISECONDS.toNanos(timeoutMillis()), this::expired);
+    if (url.literal() == null) {
+      lookUpLater();
+    }
   }
 
   PeerUrl url() {
@@ -45,19 +75,76 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     return call;
   }
 
+  /** Lifts the deadline, because the member's handshake was accepted. */
+  void established() {
+    isPending = false;
+    deadline.cancel();
+  }
+
+  /** Ends the attempt or its stream, without notifying the link. */
+  void close() {
+    isPending = false;
+    deadline.cancel();
+    call.close();
+  }
+
+  /**
+   * TLS gets time in addition. Its duration depends on processors and name servers, not on the
+   * election timeout, and an attempt that is cut short has to repeat all of the work.
+   */
+  private long timeoutMillis() {
+    return environment.options().silenceMillis()
+        + (url.isSecure() ? TlsDialer.HANDSHAKE_MILLIS_MAX : 0);
+  }
+
+  private void expired() {
+    link.failed(this, "no answer to the handshake", null);
+  }
+
+  /** A pod that moves leaves an address where packets vanish, and its name follows later. */
+  private void lookUpLater() {
+    var _ = after(LOOK_UP_NANOS, () -> environment.names().find(url, LOOK_UP_NANOS, this::compare));
+  }
+
+  private void compare(List<InetSocketAddress> found) {
+    if (!isPending) {
+      return;
+    }
+    if (found.isEmpty() || found.containsAll(addresses)) {
+      lookUpLater();
+    } else {
+      link.failed(this, "the name of the member has another address", null);
+      link.hurry();
+    }
+  }
+
+  /** Runs {@code task} after a delay, if the attempt is still pending then. */
+  private Scheduler.Cancellable after(long nanos, Runnable task) {
+    return environment
+        .scheduler()
+        .after(
+            nanos,
+            environment.loop(),
+            () -> {
+              if (isPending) {
+                task.run();
+              }
+            });
+  }
+
   @Override
   public void greeted(List<HeaderField> headers) {
-    loop.run(() -> link.greeted(this, headers));
+    environment.loop().run(() -> link.greeted(this, headers));
   }
 
   @Override
   public void received(Bytes batch) {
-    loop.run(() -> link.came(this, batch));
+    environment.loop().run(() -> link.came(this, batch));
   }
 
   @Override
   public void writable() {
-    loop.run(() -> link.ready(this));
+    environment.loop().run(() -> link.ready(this));
   }
 
   @Override

@@ -55,7 +55,6 @@ final class Dialer {
               tls.outgoing(),
               tls.nameOf(url),
               url.port(),
-              options.silenceMillis(),
               reason -> call.end(reason, null));
     }
     InetAddress local = options.localAddress();

@@ -10,10 +10,7 @@ import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,25 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("peer-network")
 final class Link {
-  private static final long PAUSE_MILLIS_MIN = 100;
-  private static final long PAUSE_MILLIS_MAX = 1000;
-  private static final int DOUBLINGS_MAX = 4;
-
-  /**
-   * How often a name is looked up while nothing answers at its address, and how long a look-up may
-   * take if an earlier one has found an address.
-   */
-  private static final long LOOK_UP_MILLIS = 500;
-
-  private static final int TICKS_OF_SILENCE = 4;
-
-  /**
-   * After so many ticks without an answer a connection is given up even if the member is heard on
-   * other streams. A ping waits behind everything that was sent before it, and a slow network may
-   * take seconds for one large message: if that ended the connection, it would never arrive.
-   */
-  private static final int TICKS_WHILE_HEARD = 5 * TICKS_OF_SILENCE;
-
   private enum State {
     IDLE,
     CONNECTING,
@@ -68,14 +46,8 @@ final class Link {
   private final Peer peer;
   private final Channel channel;
   private final Outbox outbox;
+  private final DialSchedule schedule;
   private State state = State.IDLE;
-  private List<PeerUrl> urls = List.of();
-
-  /** Where the member itself says that it listens; tried after the others. */
-  private List<PeerUrl> namedUrls = List.of();
-
-  private int nextUrl;
-  private int failures;
   private @Nullable ConnectionAttempt current;
 
   /** The URL to connect to next, whose host is being looked up. */
@@ -84,21 +56,17 @@ final class Link {
   /** Tells the answer to the newest look-up from earlier ones. */
   private int lookUps;
 
-  private Scheduler.@Nullable Cancellable timer;
+  /** Ends the pause; null in other states. */
+  private Scheduler.@Nullable Cancellable pauseTimer;
 
-  /** The ticks since an unanswered ping was sent; -1 if there is none. */
-  private int pingTicks = -1;
-
-  /** The time at which it was sent. */
-  private long pingNanos;
-
-  /** The ticks since the member was last heard on any stream. */
-  private int unheardTicks;
+  /** Present while the consensus link is up. */
+  private @Nullable Pinger pinger;
 
   Link(PeerEnvironment environment, Peer peer, Channel channel) {
     this.environment = environment;
     this.peer = peer;
     this.channel = channel;
+    this.schedule = new DialSchedule(environment.rng());
     this.outbox =
         new Outbox(environment.options().queueMessagesMax(), environment.options().queueBytesMax());
   }
@@ -156,11 +124,9 @@ final class Link {
    * addresses before the first of them restarts.
    */
   void reach(List<PeerUrl> addresses) {
-    if (state == State.CLOSED || addresses.equals(urls)) {
+    if (state == State.CLOSED || !schedule.list(addresses)) {
       return;
     }
-    urls = addresses;
-    nextUrl = 0;
     ConnectionAttempt connectionAttempt = current;
     if (lookingUp != null && !addresses.contains(lookingUp)) {
       lookingUp = null;
@@ -179,9 +145,9 @@ final class Link {
    * that is the former one until it restarts.
    */
   void answerAt(List<PeerUrl> addresses) {
-    namedUrls = addresses;
+    schedule.advertise(addresses);
     if (current == null) {
-      nextUrl = 0;
+      schedule.rewind();
     }
   }
 
@@ -195,7 +161,7 @@ final class Link {
   }
 
   private void resume() {
-    cancelTimer();
+    cancelTimers();
     state = State.IDLE;
     outbox.open();
     if (isEager()) {
@@ -209,100 +175,39 @@ final class Link {
   }
 
   private void connect() {
-    List<PeerUrl> all = Stream.concat(urls.stream(), namedUrls.stream()).distinct().toList();
-    if (all.isEmpty()) {
+    DialSchedule.Target target = schedule.next();
+    if (target == null) {
       return;
     }
-    PeerUrl url = all.get(nextUrl % all.size());
-    nextUrl = (nextUrl + 1) % all.size();
-    // All URLs are tried with their first address, then all with the second.
-    int choice = failures / all.size();
     int lookUp = ++lookUps;
     state = State.CONNECTING;
-    lookingUp = url;
+    lookingUp = target.url();
     environment
         .names()
         .find(
-            url,
-            TimeUnit.MILLISECONDS.toNanos(LOOK_UP_MILLIS),
+            target.url(),
+            ConnectionAttempt.LOOK_UP_NANOS,
             found -> {
               if (lookUp == lookUps && lookingUp != null) {
                 lookingUp = null;
-                connect(url, found, choice);
+                connect(target, found);
               }
             });
   }
 
-  private void connect(PeerUrl url, List<InetSocketAddress> found, int choice) {
-    ConnectionAttempt connectionAttempt;
+  private void connect(DialSchedule.Target target, List<InetSocketAddress> found) {
     try {
-      if (found.isEmpty()) {
-        throw new UnknownHostException("no address is known for this name");
-      }
-      connectionAttempt =
+      current =
           new ConnectionAttempt(
               this,
               environment,
-              url,
-              found.get(choice % found.size()),
+              target,
+              found,
               PeerMethods.of(channel),
               environment.handshakeFor(peer.id()));
     } catch (IllegalArgumentException | IOException e) {
-      pause("cannot connect to '" + url.host() + "': " + e.getMessage(), null);
-      return;
+      pause("cannot connect to '" + target.url().host() + "': " + e.getMessage(), null);
     }
-    current = connectionAttempt;
-    timer =
-        environment
-            .scheduler()
-            .after(
-                TimeUnit.MILLISECONDS.toNanos(environment.options().silenceMillis()),
-                environment.loop(),
-                () -> failed(connectionAttempt, "no answer to the handshake", null));
-    if (url.literal() == null) {
-      lookUpLater(connectionAttempt, found);
-    }
-  }
-
-  /**
-   * Begins anew when the name in the URL stands for other addresses than when the attempt began. A
-   * pod that moves leaves an address behind where packets vanish, and its name follows later.
-   *
-   * @param before the addresses when the attempt began
-   */
-  private void lookUpLater(ConnectionAttempt connectionAttempt, List<InetSocketAddress> before) {
-    long nanos = TimeUnit.MILLISECONDS.toNanos(LOOK_UP_MILLIS);
-    Runnable lookUp =
-        () -> {
-          if (isConnecting(connectionAttempt)) {
-            environment
-                .names()
-                .find(
-                    connectionAttempt.url(),
-                    nanos,
-                    found -> compare(connectionAttempt, before, found));
-          }
-        };
-    var _ = environment.scheduler().after(nanos, environment.loop(), lookUp);
-  }
-
-  private void compare(
-      ConnectionAttempt connectionAttempt,
-      List<InetSocketAddress> before,
-      List<InetSocketAddress> found) {
-    if (!isConnecting(connectionAttempt)) {
-      return;
-    }
-    if (found.isEmpty() || found.containsAll(before)) {
-      lookUpLater(connectionAttempt, before);
-    } else {
-      failed(connectionAttempt, "the name of the member has another address", null);
-      hurry();
-    }
-  }
-
-  private boolean isConnecting(ConnectionAttempt connectionAttempt) {
-    return connectionAttempt == current && state == State.CONNECTING;
   }
 
   /** Sends queued frames, as far as the stream accepts them. */
@@ -348,49 +253,19 @@ final class Link {
       failed(connectionAttempt, reason, null);
       return;
     }
-    cancelTimer();
+    connectionAttempt.established();
+    schedule.succeeded();
     state = State.UP;
-    failures = 0;
+    if (isEager()) {
+      pinger = new Pinger(environment, peer, connectionAttempt.call());
+    }
     environment
         .log()
         .info(
             "established TCP streaming connection with remote peer",
             environment.between(peer.id(), field("stream-writer-type", channel.name())));
     peer.linkUp(channel, MemberIncarnation.of(handshake));
-    if (isEager()) {
-      pingTicks = -1;
-      unheardTicks = 0;
-      tickLater(connectionAttempt);
-    }
     drain();
-  }
-
-  private void tickLater(ConnectionAttempt connectionAttempt) {
-    long nanos =
-        TimeUnit.MILLISECONDS.toNanos(environment.options().silenceMillis()) / TICKS_OF_SILENCE;
-    timer = environment.scheduler().after(nanos, environment.loop(), () -> tick(connectionAttempt));
-  }
-
-  /**
-   * Pings the member. Silence is counted in ticks, not in time, so that a pause of this process is
-   * not mistaken for one of the other member.
-   */
-  private void tick(ConnectionAttempt connectionAttempt) {
-    if (connectionAttempt != current || state != State.UP) {
-      return;
-    }
-    unheardTicks = peer.takeHeard() ? 0 : unheardTicks + 1;
-    if (pingTicks < 0) {
-      connectionAttempt.call().send(List.of(Frame.PING));
-      pingTicks = 0;
-      pingNanos = environment.time().nanos();
-    } else if (++pingTicks
-        >= (unheardTicks < TICKS_OF_SILENCE ? TICKS_WHILE_HEARD : TICKS_OF_SILENCE)) {
-      long millis = environment.options().silenceMillis() * pingTicks / TICKS_OF_SILENCE;
-      peer.silent("no answer for " + millis + " ms");
-      return;
-    }
-    tickLater(connectionAttempt);
   }
 
   /** A response has arrived. */
@@ -405,8 +280,9 @@ final class Link {
           case FAILURE ->
               peer.requests().failed(frame.id(), name() + ": " + frame.payload().toUtf8());
           case PONG -> {
-            pingTicks = -1;
-            peer.metrics().roundTrips.record(environment.time().nanos() - pingNanos);
+            if (pinger != null) {
+              pinger.answered();
+            }
           }
           case MESSAGE, REQUEST, PING ->
               throw new MalformedInput("a " + frame.kind() + " where only answers come");
@@ -432,8 +308,8 @@ final class Link {
     }
     boolean wasUp = state == State.UP;
     current = null;
-    cancelTimer();
-    connectionAttempt.call().close();
+    cancelTimers();
+    connectionAttempt.close();
     if (wasUp) {
       environment
           .log()
@@ -448,7 +324,7 @@ final class Link {
   private void pause(String reason, @Nullable Rejection rejection) {
     state = State.PAUSING;
     outbox.close();
-    timer = environment.scheduler().after(pauseNanos(), environment.loop(), this::pauseOver);
+    pauseTimer = environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
     // Last, because the watcher may close this link.
     peer.linkDown(channel, reason, rejection);
   }
@@ -459,16 +335,6 @@ final class Link {
     }
   }
 
-  /**
-   * Doubles with each failure; half of it is random, so that members do not reconnect at the same
-   * time.
-   */
-  private long pauseNanos() {
-    long millis = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, DOUBLINGS_MAX));
-    failures++;
-    return TimeUnit.MILLISECONDS.toNanos(millis / 2 + environment.rng().below((int) millis / 2));
-  }
-
   /** Sends queued frames if that is possible at once, and closes the link for good. */
   void close() {
     if (state == State.UP) {
@@ -476,21 +342,24 @@ final class Link {
     }
     state = State.CLOSED;
     lookingUp = null;
-    cancelTimer();
+    cancelTimers();
     outbox.close();
     ConnectionAttempt connectionAttempt = current;
     current = null;
     if (connectionAttempt != null) {
       connectionAttempt.call().finish();
-      connectionAttempt.call().close();
+      connectionAttempt.close();
     }
   }
 
-  private void cancelTimer() {
-    Scheduler.Cancellable running = timer;
-    if (running != null) {
-      running.cancel();
-      timer = null;
+  private void cancelTimers() {
+    if (pauseTimer != null) {
+      pauseTimer.cancel();
+      pauseTimer = null;
+    }
+    if (pinger != null) {
+      pinger.stop();
+      pinger = null;
     }
   }
 }

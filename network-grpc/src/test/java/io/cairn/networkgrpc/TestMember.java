@@ -7,11 +7,13 @@ import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.network.PeerNetwork.Refusal;
 import io.cairn.spi.network.PeerNetwork.Watcher;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,10 @@ final class TestMember implements AutoCloseable {
 
   /** As above; delayed tasks are run by {@code scheduler}, if there is one. */
   TestMember(PeerIdentity self, PeerNetworkOptions options, @Nullable Scheduler scheduler) {
+    this(self, options, scheduler, TlsProvider.NONE);
+  }
+
+  TestMember(PeerIdentity self, PeerNetworkOptions options, @Nullable Scheduler scheduler, TlsProvider tls) {
     this.self = self;
     this.network =
         new GrpcPeerNetwork(
@@ -49,7 +55,9 @@ final class TestMember implements AutoCloseable {
             (what, cause) -> {
               events.add("exit " + what + ": " + cause);
               return new AssertionError(what, cause);
-            });
+            },
+            Optional.of(tls),
+            Optional.empty());
     for (Channel channel : Channel.values()) {
       network.receive(channel, (from, message) -> events.add(line(channel, from, message)));
     }

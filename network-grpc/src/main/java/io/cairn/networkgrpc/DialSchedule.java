@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.networkgrpc;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides where a {@link Link} connects next, and how long it pauses after a failure. */
+@OnLane("peer-network")
+final class DialSchedule {
+  private static final long PAUSE_MILLIS_MIN = 100;
+  private static final long PAUSE_MILLIS_MAX = 1000;
+  private static final int DOUBLINGS_MAX = 4;
+
+  /**
+   * The destination of one attempt.
+   *
+   * @param round how often all URLs have failed
+   */
+  record Target(PeerUrl url, int round) {
+    /** All URLs are tried with their first address, then all with the second. */
+    InetSocketAddress choose(List<InetSocketAddress> addresses) {
+      return addresses.get(round % addresses.size());
+    }
+  }
+
+  private final Rng rng;
+
+  /** The member's URLs in the member list. */
+  private List<PeerUrl> listed = List.of();
+
+  /** The URLs in the member's own handshake; they are tried after the listed ones. */
+  private List<PeerUrl> advertised = List.of();
+
+  private int next;
+  private int failures;
+
+  DialSchedule(Rng rng) {
+    this.rng = rng;
+  }
+
+  /** Sets the URLs from the member list; returns whether they have changed. */
+  boolean list(List<PeerUrl> urls) {
+    if (urls.equals(listed)) {
+      return false;
+    }
+    listed = urls;
+    rewind();
+    return true;
+  }
+
+  /** Sets the URLs from the member's handshake. */
+  void advertise(List<PeerUrl> urls) {
+    advertised = urls;
+  }
+
+  /** Makes the first URL the next one. */
+  void rewind() {
+    next = 0;
+  }
+
+  /** The destination of the next attempt; null if no URL is known. */
+  @Nullable Target next() {
+    List<PeerUrl> all = Stream.concat(listed.stream(), advertised.stream()).distinct().toList();
+    if (all.isEmpty()) {
+      return null;
+    }
+    PeerUrl url = all.get(next % all.size());
+    next = (next + 1) % all.size();
+    return new Target(url, failures / all.size());
+  }
+
+  /** Records that an attempt has succeeded. */
+  void succeeded() {
+    failures = 0;
+  }
+
+  /**
+   * Records a failure and returns the pause in nanoseconds. The pause doubles with each failure.
+   * Half of it is random, so that members do not reconnect at the same time.
+   */
+  long failed() {
+    long millis = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, DOUBLINGS_MAX));
+    failures++;
+    return TimeUnit.MILLISECONDS.toNanos(millis / 2 + rng.below((int) millis / 2));
+  }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.networkgrpc;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scheduler;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Pings a member on an established stream, and reports when it stops responding. Silence is counted
+ * in ticks, not in time, so that a pause of this process is not blamed on the other member.
+ */
+@OnLane("peer-network")
+final class Pinger {
+  private static final int TICKS_OF_SILENCE = 4;
+
+  /**
+   * The limit while the member is heard on other streams. A ping waits for everything that was sent
+   * before it, and a slow network may take seconds for one large message. If that closed the
+   * connection, the message would never arrive.
+   */
+  private static final int TICKS_WHILE_HEARD = 5 * TICKS_OF_SILENCE;
+
+  private final PeerEnvironment environment;
+  private final Peer peer;
+  private final OutgoingCall call;
+  private Scheduler.Cancellable timer;
+  private boolean isStopped;
+
+  /** The ticks since the unanswered ping was sent; -1 if there is none. */
+  private int pingTicks = -1;
+
+  /** The time at which the last ping was sent. */
+  private long pingNanos;
+
+  /** The ticks since the member was last heard on any stream. */
+  private int unheardTicks;
+
+  /** Starts to ping {@code peer} on {@code call}. */
+  Pinger(PeerEnvironment environment, Peer peer, OutgoingCall call) {
+    this.environment = environment;
+    this.peer = peer;
+    this.call = call;
+    this.timer = tickLater();
+  }
+
+  /** Records the response to the last ping. */
+  void answered() {
+    pingTicks = -1;
+    peer.metrics().roundTrips.record(environment.time().nanos() - pingNanos);
+  }
+
+  void stop() {
+    isStopped = true;
+    timer.cancel();
+  }
+
+  private Scheduler.Cancellable tickLater() {
+    long nanos =
+        TimeUnit.MILLISECONDS.toNanos(environment.options().silenceMillis()) / TICKS_OF_SILENCE;
+    return environment.scheduler().after(nanos, environment.loop(), this::tick);
+  }
+
+  private void tick() {
+    if (isStopped) {
+      return;
+    }
+    unheardTicks = peer.takeHeard() ? 0 : unheardTicks + 1;
+    if (pingTicks < 0) {
+      call.send(List.of(Frame.PING));
+      pingTicks = 0;
+      pingNanos = environment.time().nanos();
+    } else if (++pingTicks
+        >= (unheardTicks < TICKS_OF_SILENCE ? TICKS_WHILE_HEARD : TICKS_OF_SILENCE)) {
+      long millis = environment.options().silenceMillis() * pingTicks / TICKS_OF_SILENCE;
+      peer.silent("no answer for " + millis + " ms");
+      return;
+    }
+    timer = tickLater();
+  }
+}
