@@ -39,6 +39,16 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
     return offerLast(new Step(task, clock.nanoTime()));
   }
 
+  /** Removes {@code task}, if it is still queued. */
+  void withdraw(Runnable task) {
+    for (Runnable queued : this) {
+      if (queued instanceof Step step && step.task().equals(task)) {
+        remove(queued);
+        return;
+      }
+    }
+  }
+
   @Override
   public Runnable take() throws InterruptedException {
     return preferred(takeFirst());

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> The event loop of the connection.
  */
 final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Executor {
-  private final Executor threads;
+  private final HandshakeThreads threads;
   private @Nullable ChannelHandlerContext context;
   private int running;
   private boolean hasSucceeded;
   private boolean hasInputEnded;
 
-  HandshakeSteps(Executor threads) {
+  HandshakeSteps(HandshakeThreads threads) {
     this.threads = threads;
   }
 
@@ -38,21 +38,23 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
 
   @Override
   public void execute(Runnable step) {
+    ChannelHandlerContext connection = context();
     if (hasSucceeded) {
-      threads.execute(step);
+      threads.execute(connection.channel(), step);
       return;
     }
-    ChannelHandlerContext connection = context();
     running++;
     allowHalfClosure(true);
-    threads.execute(() -> {
-      step.run(); // Reports its own failure, and queues the rest of the handshake before ended().
-      try {
-        connection.executor().execute(this::ended);
-      } catch (RejectedExecutionException stopped) {
-        // The event loop has ended, and has closed its connections.
-      }
-    });
+    threads.execute(
+        connection.channel(),
+        () -> {
+          step.run(); // Reports its own failure, and queues the rest of the handshake first.
+          try {
+            connection.executor().execute(this::ended);
+          } catch (RejectedExecutionException stopped) {
+            // The event loop has ended, and has closed its connections.
+          }
+        });
   }
 
   /** The handshake has succeeded; the handlers that are added next decide about half-closure. */

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * lines in that time, however many clients connect again and again.
  */
 @ThreadSafe
-final class RejectionLog {
+public final class RejectionLog {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int LINES_MAX = 20;
 
@@ -30,12 +30,14 @@ final class RejectionLog {
   private long begunNanos = System.nanoTime();
   private int untold;
 
-  RejectionLog(String endpoint, EventLog log) {
+  /** A log for the endpoint called {@code client} or {@code peer}. */
+  public RejectionLog(String endpoint, EventLog log) {
     this.message = "rejected connection on " + endpoint + " endpoint";
     this.log = log;
   }
 
-  void rejected(SocketAddress remote, String reason) {
+  /** Logs that the connection from {@code remote} was closed, unless too much has been logged. */
+  public void rejected(SocketAddress remote, String reason) {
     List<EventLog.Field> fields = new ArrayList<>();
     fields.add(field("remote-addr", text(remote)));
     fields.add(field("error", reason));

@@ -7,7 +7,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.ChannelGroupFuture;
@@ -83,13 +82,7 @@ public final class ServerSockets {
   /** Closes everything at once. An event loop that ends may leave its sockets open. */
   public void stop() {
     ChannelGroupFuture closed = drain();
-    for (Channel connection : connections) {
-      // From before the first handler, so that none can delay it.
-      ChannelHandlerContext first = connection.pipeline().firstContext();
-      if (first != null) {
-        var _ = first.close();
-      }
-    }
+    connections.forEach(Eviction::closeAtOnce);
     var _ = closed.awaitUninterruptibly(STOP_MILLIS);
   }
 }

@@ -5,7 +5,6 @@ import io.cairn.spi.tls.TlsEngines;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -15,7 +14,7 @@ public final class TlsDialer implements TlsHandshake.Outcome {
   public static final long HANDSHAKE_MILLIS_MAX =
       TimeUnit.SECONDS.toMillis(TlsHandshake.SECONDS_MAX);
 
-  private static final Executor TASKS = TlsHandshake.threads("outgoing");
+  private static final HandshakeThreads TASKS = new HandshakeThreads("outgoing");
 
   private final Consumer<String> whenFailed;
 
@@ -30,11 +29,7 @@ public final class TlsDialer implements TlsHandshake.Outcome {
    * @param whenFailed gets the reason if the handshake fails; the channel is closed then
    */
   public static ChannelHandler before(
-      ChannelHandler next,
-      TlsEngines engines,
-      String host,
-      int port,
-      Consumer<String> whenFailed) {
+      ChannelHandler next, TlsEngines engines, String host, int port, Consumer<String> whenFailed) {
     return new TlsHandshake(
         engines, engines.engine(host, port), TASKS, next, new TlsDialer(whenFailed));
   }

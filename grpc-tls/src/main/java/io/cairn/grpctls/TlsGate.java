@@ -15,10 +15,9 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.LinkedHashSet;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +37,11 @@ public final class TlsGate {
   static final int UNFINISHED_MAX = 4096;
 
   private final @Nullable TlsEngines engines;
-  private final Executor tasks;
+  private final HandshakeThreads tasks;
   private final RejectionLog log;
 
-  /** Connections that have not finished their handshake; their order does not matter. */
-  private final Set<Channel> unfinished = ConcurrentHashMap.newKeySet();
+  /** Connections that have not finished their handshake, oldest first. Guarded by this. */
+  private final SequencedSet<Channel> unfinished = new LinkedHashSet<>();
 
   /**
    * A gate for all addresses of an endpoint.
@@ -52,7 +51,7 @@ public final class TlsGate {
    */
   public TlsGate(String endpoint, @Nullable TlsEngines engines, EventLog log) {
     this.engines = engines;
-    this.tasks = TlsHandshake.threads(endpoint);
+    this.tasks = new HandshakeThreads(endpoint);
     this.log = new RejectionLog(endpoint, log);
   }
 
@@ -71,8 +70,23 @@ public final class TlsGate {
     return connection.attr(IDENTITY).get();
   }
 
+  /** Counts a handshake; returns the connection that has to give way to it, if any. */
+  private synchronized @Nullable Channel begin(Channel connection) {
+    unfinished.add(connection);
+    if (unfinished.size() <= UNFINISHED_MAX) {
+      return null;
+    }
+    Channel evicted = Eviction.choose(unfinished);
+    unfinished.remove(evicted);
+    return evicted;
+  }
+
+  private synchronized void end(Channel connection) {
+    unfinished.remove(connection);
+  }
+
   private void reject(ChannelHandlerContext connection, String reason) {
-    unfinished.remove(connection.channel());
+    end(connection.channel());
     log.rejected(connection.channel().remoteAddress(), reason);
     // Closes from this handler towards the network, because the handlers behind it would send a
     // farewell first.
@@ -122,11 +136,14 @@ public final class TlsGate {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
       Channel channel = context.channel();
-      unfinished.add(channel);
-      var _ = channel.closeFuture().addListener(closed -> unfinished.remove(channel));
-      if (unfinished.size() > UNFINISHED_MAX) {
-        reject(context, "there are " + UNFINISHED_MAX + " unfinished TLS handshakes already");
-        return;
+      Channel evicted = begin(channel);
+      var _ = channel.closeFuture().addListener(closed -> end(channel));
+      if (evicted != null) {
+        log.rejected(
+            evicted.remoteAddress(),
+            "closed for a newer connection: there are %d unfinished TLS handshakes"
+                .formatted(UNFINISHED_MAX));
+        Eviction.closeAtOnce(evicted);
       }
       timeout =
           context
@@ -155,7 +172,7 @@ public final class TlsGate {
             .pipeline()
             .fireChannelRead(message); // From the head, because TLS precedes this handler.
       } else if (security == Security.BOTH) {
-        unfinished.remove(context.channel());
+        end(context.channel());
         context.pipeline().replace(this, null, next);
         context.fireChannelRead(message);
       } else {
@@ -173,11 +190,7 @@ public final class TlsGate {
       TlsEngines present = Objects.requireNonNull(engines);
       TlsHandshake handshake =
           new TlsHandshake(
-              present,
-              engineFor(present, context.channel().remoteAddress()),
-              tasks,
-              next,
-              this);
+              present, engineFor(present, context.channel().remoteAddress()), tasks, next, this);
       context.pipeline().replace(this, null, handshake);
     }
 
@@ -189,7 +202,7 @@ public final class TlsGate {
 
     @Override
     public void succeeded(Channel connection) {
-      unfinished.remove(connection);
+      end(connection);
     }
 
     @Override

@@ -8,9 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.Ticker;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
@@ -18,11 +15,6 @@ import javax.net.ssl.SSLEngine;
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** etcd's time limit, on both sides of a connection. */
   static final long SECONDS_MAX = 10;
-
-  private static final long IDLE_SECONDS = 30;
-
-  /** With one, puts that keep two processors busy would leave it too little of them. */
-  private static final int THREADS_MIN = 2;
 
   private final TlsEngines engines;
   private final HandshakeSteps steps;
@@ -49,7 +41,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   TlsHandshake(
       TlsEngines engines,
       SSLEngine engine,
-      Executor tasks,
+      HandshakeThreads tasks,
       ChannelHandler next,
       Outcome outcome) {
     this.engines = engines;
@@ -58,27 +50,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     this.next = next;
     this.outcome = outcome;
     tls.setHandshakeTimeout(SECONDS_MAX, TimeUnit.SECONDS);
-  }
-
-  /**
-   * Threads for the slow steps of handshakes: signatures, and name look-ups. Each kind of
-   * connection has its own, so that slow name servers of members do not delay clients. They are
-   * few, so that clients that all reconnect at once leave processors for those that are being
-   * served, and end when they are idle. Their queue holds one task per unfinished handshake, whose
-   * number is bounded.
-   */
-  static Executor threads(String kind) {
-    int count = Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors() / 2);
-    ThreadPoolExecutor executor =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new HandshakeQueue(Ticker.systemTicker()),
-            task -> Thread.ofPlatform().name("tls-" + kind).daemon().unstarted(task));
-    executor.allowCoreThreadTimeOut(true);
-    return executor;
   }
 
   @Override

@@ -7,7 +7,8 @@
  * ones. gRPC sees a connection only after a successful handshake. Handshakes compute on threads of
  * their own, so that event loops do not wait.
  *
- * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} is for those that are files.
+ * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} is for those that are files. {@code
+ * Eviction} decides which connection gives way when too many are unidentified.
  *
  * <p>This package knows no certificates: engines come from {@link io.cairn.spi.tls.TlsEngines}.
  *

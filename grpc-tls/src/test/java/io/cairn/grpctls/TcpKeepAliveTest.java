@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Test;
 
-
 final class TcpKeepAliveTest {
   @Test
   void acceptedConnectionIsProbedAfterThirtySeconds() throws Exception {

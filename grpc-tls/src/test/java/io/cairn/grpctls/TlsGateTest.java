@@ -12,6 +12,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -116,17 +119,32 @@ final class TlsGateTest {
   }
 
   @Test
-  void unfinishedHandshakesAreBoundedUntilSomeEnd() {
-    List<EmbeddedChannel> waiting = new ArrayList<>();
-    for (int i = 0; i < TlsGate.UNFINISHED_MAX; i++) {
-      waiting.add(connect(Security.TLS));
+  void hostWithMostUnfinishedHandshakesLosesItsOldest() {
+    EmbeddedChannel modest = connectFrom("192.0.2.1");
+    List<EmbeddedChannel> flood = new ArrayList<>();
+    for (int i = 1; i < TlsGate.UNFINISHED_MAX; i++) {
+      flood.add(connectFrom("192.0.2.2"));
     }
+    assertThat(flood).allMatch(EmbeddedChannel::isOpen);
 
-    assertThat(waiting.getLast().isOpen()).isTrue();
-    assertThat(connect(Security.TLS).isOpen()).isFalse();
+    EmbeddedChannel newest = connectFrom("192.0.2.3");
 
-    var _ = waiting.getFirst().close();
-    assertThat(connect(Security.TLS).isOpen()).isTrue();
+    assertThat(List.of(modest, newest)).allMatch(EmbeddedChannel::isOpen);
+    assertThat(flood).filteredOn(each -> !each.isOpen()).containsExactly(flood.getFirst());
+    assertThat(log).singleElement().asString().contains("192.0.2.2", "unfinished TLS handshakes");
+  }
+
+  private EmbeddedChannel connectFrom(String host) {
+    var remote = new InetSocketAddress(InetAddress.ofLiteral(host), 1);
+    EmbeddedChannel connection =
+        new EmbeddedChannel() {
+          @Override
+          protected SocketAddress remoteAddress0() {
+            return remote;
+          }
+        };
+    connection.pipeline().addLast(gate.before(new ChannelInboundHandlerAdapter(), Security.TLS));
+    return connection;
   }
 
   @Test

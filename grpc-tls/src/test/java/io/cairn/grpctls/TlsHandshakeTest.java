@@ -55,7 +55,7 @@ final class TlsHandshakeTest {
             new TlsHandshake(
                 new UnreadableNames(),
                 engine,
-                Runnable::run,
+                new HandshakeThreads("test"),
                 new ChannelInboundHandlerAdapter(),
                 new Outcomes()));
 

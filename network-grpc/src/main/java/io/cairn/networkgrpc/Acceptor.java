@@ -9,10 +9,10 @@ import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.network.PeerNetwork.Refusal;
-import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Accepts streams that other members open, or rejects them with a reason. */
 @OnLane("peer-network")
@@ -34,40 +34,69 @@ final class Acceptor {
         new HandshakeValidator(environment.self(), table, environment.callbacks());
   }
 
-  /** Accepts or rejects a new stream, which comes from the host {@code address}. */
-  void accept(Channel channel, Http2Stream stream, List<HeaderField> headers, String address) {
+  /**
+   * Accepts or rejects a new stream, which comes from the host {@code address}.
+   *
+   * @return the stream if it is accepted
+   */
+  Optional<Inbound> accept(
+      Channel channel, Http2Stream stream, List<HeaderField> headers, String address) {
     Handshake handshake;
     try {
       handshake = PeerMethods.handshakeIn(headers, "it sent no handshake");
     } catch (MalformedInput e) {
       refuse(stream, address, address, new Rejection(Refusal.UNINTELLIGIBLE, e.reason()));
-      return;
+      return Optional.empty();
     }
     String caller = Long.toHexString(handshake.from());
     Rejection rejection = handshakeValidator.judge(handshake);
     if (rejection != null) {
       refuse(stream, address, caller, rejection);
-      return;
+      return Optional.empty();
     }
     Peer known = table.find(handshake.from());
     Peer peer = known == null ? table.meet(handshake.from(), environment) : known;
-    if (peer == null) {
-      stream.writeTrailers(
-          GrpcHeaders.trailersOnly(
-              Status.RESOURCE_EXHAUSTED.withDescription("too many unknown members are connected")));
-      return;
-    }
     refused.remove(caller);
     if (known != null) {
       known.answerAt(handshake.urls());
     }
-    Inbound inbound = new Inbound(environment, peer, channel, stream);
+    Inbound inbound = new Inbound(environment, peer, channel, stream, this::limitUnknownCallers);
     peer.accepted(channel, inbound, MemberIncarnation.of(handshake));
     if (known == null) {
       // After the stream is registered, so that the peer is not removed if connecting back fails.
       peer.reach(handshake.urls());
     }
     inbound.open();
+    return Optional.of(inbound);
+  }
+
+  /** Whether {@code stream} is open and comes from a member in the member list. */
+  boolean isOfMember(Inbound stream) {
+    return !stream.isClosed() && !table.isUnknown(stream.peer());
+  }
+
+  /**
+   * Anyone can pose as a member that is not in the member list. Together, such callers may buffer
+   * only as much as one stream can. The stream that has just grown stays, so that a caller which
+   * stalls in the middle of a batch cannot block a real member.
+   */
+  private void limitUnknownCallers(Inbound grown) {
+    if (!table.isUnknown(grown.peer())) {
+      return;
+    }
+    long room = BatchStream.bufferedBytesMax(environment.options()) - grown.bufferedBytes();
+    for (Peer caller : table.listUnknown().reversed()) {
+      for (Inbound other : caller.inbounds()) {
+        if (other == grown || other.bufferedBytes() == 0) {
+          continue;
+        }
+        if (other.bufferedBytes() <= room) {
+          room -= other.bufferedBytes();
+        } else {
+          other.close("callers that are not in the member list have sent too much at once");
+        }
+      }
+    }
   }
 
   private void refuse(Http2Stream stream, String address, String caller, Rejection rejection) {

@@ -21,6 +21,9 @@ final class BatchStream implements Http2Stream.Listener {
 
     void received(Bytes batch);
 
+    /** Data has arrived that cannot be delivered yet. */
+    default void buffering() {}
+
     /** The other side has sent its last batch. */
     void finished();
 
@@ -44,7 +47,16 @@ final class BatchStream implements Http2Stream.Listener {
     this.stream = stream;
     this.receiver = receiver;
     this.incoming = new MessageBuffer(stream.allocator());
-    this.batchBytesMax = (long) options.messageBytesMax() + FrameBatch.BYTES_MAX;
+    this.batchBytesMax = batchBytesMax(options);
+  }
+
+  /** The most that one stream buffers. */
+  static long bufferedBytesMax(PeerNetworkOptions options) {
+    return batchBytesMax(options) + WINDOW_BYTES;
+  }
+
+  private static long batchBytesMax(PeerNetworkOptions options) {
+    return (long) options.messageBytesMax() + FrameBatch.BYTES_MAX;
   }
 
   /** Sends {@code frames} as one batch. */
@@ -54,6 +66,9 @@ final class BatchStream implements Http2Stream.Listener {
 
   @Override
   public void received(Bytes data, boolean isLast) {
+    if (isClosed) {
+      return;
+    }
     Bytes batch = receiver.isReading() ? incoming.bypass(data) : null;
     if (batch == null) {
       incoming.add(data);
@@ -62,6 +77,22 @@ final class BatchStream implements Http2Stream.Listener {
     }
     isFinishing = isLast;
     deliver();
+    if (!incoming.isEmpty()) {
+      receiver.buffering();
+    }
+  }
+
+  /**
+   * The received data that waits, and the room that is reserved for the rest of its first batch.
+   */
+  long bufferedBytes() {
+    return incoming.isEmpty() ? 0 : incoming.size() + Math.min(incoming.missing(), batchBytesMax);
+  }
+
+  /** Drops the received data, and all that follows. */
+  void discard() {
+    isClosed = true;
+    incoming.clear();
   }
 
   /** Passes on the batches that are complete and wanted. */
@@ -94,8 +125,7 @@ final class BatchStream implements Http2Stream.Listener {
 
   @Override
   public void closed(boolean isComplete) {
-    isClosed = true;
-    incoming.clear();
+    discard();
     receiver.closed(endReason);
   }
 

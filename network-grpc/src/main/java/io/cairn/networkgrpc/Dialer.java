@@ -51,11 +51,7 @@ final class Dialer {
     if (url.isSecure()) {
       first =
           TlsDialer.before(
-              first,
-              tls.outgoing(),
-              tls.nameOf(url),
-              url.port(),
-              reason -> call.end(reason, null));
+              first, tls.outgoing(), tls.nameOf(url), url.port(), reason -> call.end(reason, null));
     }
     InetAddress local = options.localAddress();
     call.begin(

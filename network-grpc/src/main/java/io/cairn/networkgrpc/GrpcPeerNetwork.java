@@ -219,7 +219,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     running.execute(() -> {
       for (Peer peer : table.all()) {
-        peer.close(null);
+        peer.close(null, "the member stops");
       }
       // After the data that the links still have to write.
       running.execute(() -> closed.complete(null));
@@ -269,7 +269,8 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
       reachedBeforeStart.remove(member);
     }
     if (peer != null && environment != null) {
-      environment.loop().execute(() -> peer.close(HandshakeValidator.removed(member)));
+      Rejection removed = HandshakeValidator.removed(member);
+      environment.loop().execute(() -> peer.close(removed, removed.text()));
     }
   }
 

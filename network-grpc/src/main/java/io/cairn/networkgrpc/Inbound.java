@@ -12,6 +12,7 @@ import io.cairn.spi.store.Bytes;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +30,23 @@ final class Inbound implements BatchStream.Receiver {
   private final Channel channel;
   private final Http2Stream stream;
   private final BatchStream batches;
+  private final Consumer<Inbound> whenBuffering;
   private boolean isOpened;
   private boolean isClosed;
   private int unanswered;
 
-  Inbound(PeerEnvironment environment, Peer peer, Channel channel, Http2Stream stream) {
+  /**
+   * Takes over {@code stream}.
+   *
+   * @param whenBuffering called when data has arrived that cannot be delivered yet
+   */
+  Inbound(
+      PeerEnvironment environment,
+      Peer peer,
+      Channel channel,
+      Http2Stream stream,
+      Consumer<Inbound> whenBuffering) {
+    this.whenBuffering = whenBuffering;
     this.environment = environment;
     this.peer = peer;
     this.channel = channel;
@@ -47,6 +60,24 @@ final class Inbound implements BatchStream.Receiver {
     stream.writeHeaders(
         GrpcHeaders.response(PeerMethods.hello(environment.handshakeFor(peer.id()))));
     isOpened = true;
+  }
+
+  Peer peer() {
+    return peer;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** The memory that received data holds. */
+  long bufferedBytes() {
+    return batches.bufferedBytes();
+  }
+
+  @Override
+  public void buffering() {
+    whenBuffering.accept(this);
   }
 
   @Override
@@ -179,6 +210,7 @@ final class Inbound implements BatchStream.Receiver {
   private void end(Status status, HeaderField... metadata) {
     if (!isClosed) {
       isClosed = true;
+      batches.discard(); // The trailers may have to wait for a caller that does not read.
       stream.writeTrailers(
           isOpened
               ? GrpcHeaders.trailers(status, metadata)

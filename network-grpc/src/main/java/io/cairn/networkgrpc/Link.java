@@ -324,7 +324,8 @@ final class Link {
   private void pause(String reason, @Nullable Rejection rejection) {
     state = State.PAUSING;
     outbox.close();
-    pauseTimer = environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
+    pauseTimer =
+        environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
     // Last, because the watcher may close this link.
     peer.linkDown(channel, reason, rejection);
   }

@@ -82,6 +82,11 @@ final class Peer {
     return Objects.requireNonNull(links.get(channel));
   }
 
+  /** The open streams from the member. */
+  List<Inbound> inbounds() {
+    return List.copyOf(inbounds.values());
+  }
+
   PendingRequests requests() {
     return pendingRequests;
   }
@@ -300,15 +305,14 @@ final class Peer {
     }
   }
 
-  /** Closes all links and streams; the streams with the reason {@code why}. */
-  void close(@Nullable Rejection why) {
-    String reason = why == null ? "the member stops" : why.text();
+  /** Closes all links and streams; the streams with the rejection {@code why}, if there is one. */
+  void close(@Nullable Rejection why, String reason) {
     for (Link link : links.values()) {
       link.close();
     }
     connectedSince = null;
     pendingRequests.failAll(reason);
-    List<Inbound> open = List.copyOf(inbounds.values());
+    List<Inbound> open = inbounds();
     inbounds.clear();
     open.forEach(inbound -> inbound.refuse(why, reason));
   }

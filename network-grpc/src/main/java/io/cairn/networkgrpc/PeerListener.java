@@ -103,10 +103,11 @@ final class PeerListener {
     return sockets.bind(
         address,
         listener,
-        connection ->
-            gate.before(
-                port.before(() -> new Http2Handler(PeerMethods.HTTP2, new Calls(connection))),
-                address.security()));
+        connection -> {
+          Calls calls = new Calls(connection);
+          port.admit(connection, calls::isOfMember);
+          return gate.before(port.before(calls::begin), address.security());
+        });
   }
 
   /** Accepts streams of members from now on. */
@@ -122,22 +123,35 @@ final class PeerListener {
 
   /** Dispatches the calls of one connection. */
   private final class Calls implements Endpoint.Server {
+    private final Channel connection;
+
     /** Without the port, which changes from call to call. */
     private final String address;
 
-    private final Future<?> idleCheck;
+    /** The accepted streams that may still be open. */
+    private final List<Inbound> streams = new ArrayList<>();
 
-    /** The streams of members that may still be open. */
-    private final List<Http2Stream> streams = new ArrayList<>();
+    private @Nullable Future<?> idleCheck;
 
     Calls(Channel connection) {
-      address =
+      this.connection = connection;
+      this.address =
           connection.remoteAddress() instanceof InetSocketAddress inet
               ? inet.getAddress().getHostAddress()
               : String.valueOf(connection.remoteAddress());
+    }
+
+    /** Whether the connection carries the stream of a member in the member list. */
+    boolean isOfMember() {
+      Acceptor present = acceptor;
+      return present != null && streams.stream().anyMatch(present::isOfMember);
+    }
+
+    /** The handler for the connection, once it is known to speak HTTP/2. */
+    Http2Handler begin() {
       Runnable check =
           () -> {
-            if (streams.stream().allMatch(Http2Stream::isClosed)) {
+            if (streams.stream().allMatch(Inbound::isClosed)) {
               var _ = connection.close();
             }
           };
@@ -145,6 +159,7 @@ final class PeerListener {
           connection
               .eventLoop()
               .scheduleWithFixedDelay(check, IDLE_SECONDS, IDLE_SECONDS, TimeUnit.SECONDS);
+      return new Http2Handler(PeerMethods.HTTP2, this);
     }
 
     @Override
@@ -156,9 +171,8 @@ final class PeerListener {
         stream.writeTrailers(
             GrpcHeaders.trailersOnly(Status.UNAVAILABLE.withDescription("the member is starting")));
       } else if (channel != null) {
-        streams.removeIf(Http2Stream::isClosed);
-        streams.add(stream);
-        present.accept(channel, stream, headers, address);
+        streams.removeIf(Inbound::isClosed);
+        present.accept(channel, stream, headers, address).ifPresent(streams::add);
       } else if (PeerMethods.DESCRIBE.equals(path)) {
         // Without reading the request, which is always the same.
         stream.writeHeaders(GrpcHeaders.RESPONSE);
@@ -185,7 +199,9 @@ final class PeerListener {
 
     @Override
     public void closed(String reason) {
-      idleCheck.cancel(false);
+      if (idleCheck != null) {
+        idleCheck.cancel(false);
+      }
     }
   }
 }

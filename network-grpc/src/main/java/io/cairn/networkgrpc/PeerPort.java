@@ -1,27 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
-import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cairn.grpctls.Eviction;
+import io.cairn.grpctls.RejectionLog;
 import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes connections that speak gRPC's protocol to gRPC, up to a bound. Clients of HTTP/1.1 get
- * {@link PeerPages}; other connections are closed, with a log line that names their origin.
+ * Bounds the connections to the peer port, and passes those that speak HTTP/2 to gRPC. Clients of
+ * HTTP/1.1 get {@link PeerPages}; other connections are closed and logged.
+ *
+ * <p><b>Bound.</b> The port needs no login. A connection is a stranger's from the moment it is
+ * accepted, including its TLS handshake, except while it carries the stream of a member in the
+ * member list. When there are too many connections, a stranger's is {@link Eviction evicted}. So
+ * strangers can neither keep a member out nor disconnect one.
  */
 @OnLane("peer-network")
 final class PeerPort {
@@ -30,10 +40,15 @@ final class PeerPort {
 
   private static final long PREFACE_SECONDS_MAX = 5;
 
+  /** Each may hold half a megabyte of unread responses. Members are strangers only briefly. */
+  static final int STRANGERS_MAX = 64;
+
   private final int connectionsMax;
   private final @Nullable PeerPages pages;
-  private final EventLog log;
-  private int connections;
+  private final RejectionLog log;
+
+  /** The open connections, oldest first, and whether each carries the stream of a member. */
+  private final Map<Channel, BooleanSupplier> connections = new LinkedHashMap<>();
 
   /**
    * Guards all addresses of the member together.
@@ -43,7 +58,27 @@ final class PeerPort {
   PeerPort(int connectionsMax, @Nullable PeerPages pages, EventLog log) {
     this.pages = pages;
     this.connectionsMax = connectionsMax;
-    this.log = log;
+    this.log = new RejectionLog("peer", log);
+  }
+
+  /** Counts a connection that has just been accepted, and evicts one if there are too many. */
+  void admit(Channel connection, BooleanSupplier isOfMember) {
+    connections.put(connection, isOfMember);
+    var _ = connection.closeFuture().addListener(closed -> connections.remove(connection));
+    List<Channel> strangers =
+        connections.entrySet().stream()
+            .filter(entry -> !entry.getValue().getAsBoolean())
+            .map(Map.Entry::getKey)
+            .toList();
+    if (strangers.size() > STRANGERS_MAX || connections.size() > connectionsMax) {
+      Channel evicted = Eviction.choose(strangers);
+      connections.remove(evicted);
+      log.rejected(
+          evicted.remoteAddress(),
+          "too many connections: %d of members and %d of others"
+              .formatted(connections.size() + 1 - strangers.size(), strangers.size()));
+      Eviction.closeAtOnce(evicted);
+    }
   }
 
   /** A handler for one connection, which that of {@code grpc} replaces if it speaks HTTP/2. */
@@ -52,10 +87,7 @@ final class PeerPort {
   }
 
   private void reject(ChannelHandlerContext connection, String reason) {
-    log.warn(
-        "rejected connection on peer endpoint",
-        field("remote-addr", String.valueOf(connection.channel().remoteAddress())),
-        field("error", reason));
+    log.rejected(connection.channel().remoteAddress(), reason);
     var _ = connection.close();
   }
 
@@ -75,17 +107,11 @@ final class PeerPort {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-      connections++;
-      var _ = context.channel().closeFuture().addListener(closed -> connections--);
-      if (connections > connectionsMax) {
-        reject(context, "there are " + connectionsMax + " connections already");
-      } else {
-        Runnable close =
-            () -> {
-              var _ = context.close();
-            };
-        timeout = context.executor().schedule(close, PREFACE_SECONDS_MAX, TimeUnit.SECONDS);
-      }
+      Runnable close =
+          () -> {
+            var _ = context.close();
+          };
+      timeout = context.executor().schedule(close, PREFACE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     @Override

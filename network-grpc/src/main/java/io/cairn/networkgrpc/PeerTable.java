@@ -3,20 +3,22 @@ package io.cairn.networkgrpc;
 
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /** The other members: known ones, accepted callers that are not known yet, and removed ones. */
 @ThreadSafe
 final class PeerTable {
-  private static final int UNKNOWN_MAX = 16;
+  static final int UNKNOWN_MAX = 16;
 
   private final Set<Long> forgotten = new ConcurrentSkipListSet<>();
 
-  /** Guarded by this. */
-  private final Set<Long> unknown = new TreeSet<>();
+  /** The callers that are not in the member list, oldest first. Guarded by this. */
+  private final SequencedMap<Long, Peer> unknown = new LinkedHashMap<>();
 
   // Replaced under the lock, never changed: senders find a member without the lock.
   private volatile Peer[] peers = {};
@@ -50,19 +52,35 @@ final class PeerTable {
   }
 
   /**
-   * Returns the member that has connected, and adds it if it is unknown; null if there are too many
-   * unknown ones.
+   * Returns the member that has connected, and adds it if it is unknown. If there are too many
+   * unknown ones then, the oldest is disconnected. To be called on the loop.
    */
-  synchronized @Nullable Peer meet(long id, PeerEnvironment environment) {
-    Peer known = find(id);
-    if (known != null) {
-      return known;
+  Peer meet(long id, PeerEnvironment environment) {
+    Peer met;
+    Peer oldest;
+    synchronized (this) {
+      Peer known = find(id);
+      if (known != null) {
+        return known;
+      }
+      met = add(id, environment);
+      unknown.put(id, met);
+      oldest = unknown.size() > UNKNOWN_MAX ? unknown.firstEntry().getValue() : null;
     }
-    if (unknown.size() >= UNKNOWN_MAX) {
-      return null;
+    if (oldest != null) {
+      dropIfUnknown(oldest, "too many unknown members are connected");
     }
-    unknown.add(id);
-    return add(id, environment);
+    return met;
+  }
+
+  /** Whether {@code peer} has connected without being in the member list. */
+  synchronized boolean isUnknown(Peer peer) {
+    return unknown.containsKey(peer.id());
+  }
+
+  /** The callers that are not in the member list, oldest first. */
+  synchronized List<Peer> listUnknown() {
+    return List.copyOf(unknown.values());
   }
 
   /** Removes the member for good; the caller closes it. */
@@ -72,22 +90,21 @@ final class PeerTable {
     return remove(id);
   }
 
-  /** A member has disconnected; unknown ones are removed. */
-  private void unheard(Peer peer) {
+  private void dropIfUnknown(Peer peer, String reason) {
     boolean isGone;
     synchronized (this) {
-      isGone = unknown.remove(peer.id());
+      isGone = unknown.remove(peer.id(), peer);
       if (isGone) {
         var _ = remove(peer.id());
       }
     }
     if (isGone) {
-      peer.close(null);
+      peer.close(null, reason);
     }
   }
 
   private Peer add(long id, PeerEnvironment environment) {
-    Peer peer = new Peer(id, environment, this::unheard);
+    Peer peer = new Peer(id, environment, unheard -> dropIfUnknown(unheard, "it has disconnected"));
     Peer[] more = Arrays.copyOf(peers, peers.length + 1);
     more[peers.length] = peer;
     peers = more;

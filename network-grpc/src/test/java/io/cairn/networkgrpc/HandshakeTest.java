@@ -7,7 +7,6 @@ import io.cairn.spi.network.PeerNetwork.Channel;
 import io.grpc.ClientCall;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -151,25 +150,6 @@ final class HandshakeTest {
 
       two.events.await("refused 1 REMOVED");
       one.events.awaitPart("rejected stream from remote peer because it was removed");
-    }
-  }
-
-  @Test
-  void tooManyUnknownMembersAreRefused() throws Exception {
-    try (TestMember one = new TestMember(1, 1).start()) {
-      List<TestMember> unknown = new ArrayList<>();
-      try {
-        for (int i = 0; i < 17; i++) {
-          TestMember caller = new TestMember(20 + i, 1).start();
-          unknown.add(caller);
-          caller.reach(one);
-          caller.events.awaitPart(i < 16 ? "connected 1" : "too many unknown members");
-        }
-      } finally {
-        unknown.forEach(TestMember::close);
-      }
-
-      assertThat(unknown.getLast().events.count("refused")).isZero();
     }
   }
 }

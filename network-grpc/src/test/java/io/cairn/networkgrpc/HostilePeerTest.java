@@ -20,7 +20,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -60,30 +59,6 @@ final class HostilePeerTest {
       return true; // Reset, because the member has not read everything.
     }
     return true;
-  }
-
-  @Test
-  void connectionsAreBounded() throws Exception {
-    List<Socket> sockets = new ArrayList<>();
-    try (TestMember one = new TestMember(1, 1).start()) {
-      for (int i = 0; i < 257; i++) {
-        sockets.add(new Socket(InetAddress.getLoopbackAddress(), one.address().getPort()));
-      }
-
-      one.events.awaitPart("there are 256 connections already");
-
-      for (Socket socket : sockets) {
-        socket.close();
-      }
-      try (TestMember two = new TestMember(2, 1).start()) {
-        two.reach(one); // until there is room again
-        two.events.await("connected 1 101 1");
-      }
-    } finally {
-      for (Socket socket : sockets) {
-        socket.close();
-      }
-    }
   }
 
   @Test

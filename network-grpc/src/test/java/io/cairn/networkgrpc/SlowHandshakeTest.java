@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
+import io.cairn.spi.tls.TlsProvider;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -25,7 +26,7 @@ final class SlowHandshakeTest {
     var options = new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, SILENCE_MILLIS);
     var engines = new ClientEngines(SSLContext.getDefault());
     engines.engine("localhost", 0).beginHandshake(); // Loads the JDK's classes in advance.
-    try (TestMember one = new TestMember(self, options, null, _ -> engines).start();
+    try (TestMember one = new TestMember(self, options, null, engines).start();
         ServerSocket secure = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         ServerSocket plain = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       one.network.reach(2, List.of("https://127.0.0.1:" + secure.getLocalPort()));
@@ -40,7 +41,17 @@ final class SlowHandshakeTest {
     }
   }
 
-  private record ClientEngines(SSLContext context) implements TlsEngines {
+  private record ClientEngines(SSLContext context) implements TlsProvider, TlsEngines {
+    @Override
+    public TlsEngines open(Role role) {
+      return this;
+    }
+
+    @Override
+    public void refresh() {
+      // There are no files.
+    }
+
     @Override
     public SSLEngine engine(String remoteHost, int remotePort) {
       SSLEngine engine = context.createSSLEngine(remoteHost, remotePort);

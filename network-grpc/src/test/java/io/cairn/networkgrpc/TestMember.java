@@ -43,7 +43,11 @@ final class TestMember implements AutoCloseable {
     this(self, options, scheduler, TlsProvider.NONE);
   }
 
-  TestMember(PeerIdentity self, PeerNetworkOptions options, @Nullable Scheduler scheduler, TlsProvider tls) {
+  TestMember(
+      PeerIdentity self,
+      PeerNetworkOptions options,
+      @Nullable Scheduler scheduler,
+      TlsProvider tls) {
     this.self = self;
     this.network =
         new GrpcPeerNetwork(

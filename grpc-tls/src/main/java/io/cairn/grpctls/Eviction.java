@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.grpctls;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SequencedCollection;
+
+/**
+ * Makes room when too many connections have not identified themselves.
+ *
+ * <p>Refusing the newest connection would let anyone lock others out by holding idle connections.
+ * So the oldest connection of the host with the most connections is closed. A host that floods the
+ * port displaces only its own connections.
+ */
+public final class Eviction {
+  private Eviction() {}
+
+  /** The connection to close among {@code oldestFirst}, which must not be empty. */
+  public static Channel choose(SequencedCollection<Channel> oldestFirst) {
+    Map<Object, Integer> counts = new HashMap<>();
+    int most = 0;
+    for (Channel connection : oldestFirst) {
+      most = Math.max(most, counts.merge(hostOf(connection), 1, Integer::sum));
+    }
+    Integer wanted = most;
+    return oldestFirst.stream()
+        .filter(connection -> wanted.equals(counts.get(hostOf(connection))))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Closes the socket from the head of its pipeline, so that no handler can delay that. */
+  public static void closeAtOnce(Channel connection) {
+    ChannelHandlerContext first = connection.pipeline().firstContext();
+    var _ = first == null ? connection.close() : first.close();
+  }
+
+  /** All clients of Unix sockets count as one host. */
+  private static Object hostOf(Channel connection) {
+    return connection.remoteAddress() instanceof InetSocketAddress inet ? inet.getAddress() : "";
+  }
+}
