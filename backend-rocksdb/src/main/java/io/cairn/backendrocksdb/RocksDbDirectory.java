@@ -22,7 +22,7 @@ final class RocksDbDirectory {
    * Throws if the directory has an unknown table (S12), or data files without the file {@code
    * CURRENT}, with which RocksDB would create an empty database.
    */
-  static void check(Path directory, List<Table> tables) {
+  static void check(Path directory, NativeDirectoryName name, List<Table> tables) {
     if (!Files.exists(directory.resolve("CURRENT"))) {
       // Without data it is new, or its creation was interrupted.
       try (DirectoryStream<Path> data = Files.newDirectoryStream(directory, "*.sst")) {
@@ -36,13 +36,18 @@ final class RocksDbDirectory {
       return;
     }
     try (Options options = new Options()) {
-      for (byte[] stored : RocksDB.listColumnFamilies(options, directory.toString())) {
-        String name = new String(stored, UTF_8);
+      for (byte[] stored : RocksDB.listColumnFamilies(options, name.text())) {
+        String family = new String(stored, UTF_8);
         boolean known =
-            name.equals("default") || tables.stream().anyMatch(table -> table.name().equals(name));
+            family.equals("default")
+                || tables.stream().anyMatch(table -> table.name().equals(family));
         if (!known) {
           throw new StorageException.Damaged(
-              "'" + directory + "' has the table '" + name + "', which this version does not know");
+              "'"
+                  + directory
+                  + "' has the table '"
+                  + family
+                  + "', which this version does not know");
         }
       }
     } catch (RocksDBException e) {

@@ -53,6 +53,7 @@ final class RocksDbEngine implements StorageEngine {
   /** RocksDB's own lock does not detect that one process opens a directory under two names. */
   private final DirectoryLock lock;
 
+  private final NativeDirectoryName name;
   private final RocksDbSettings settings;
   private final RocksDB database;
   private final List<ColumnFamilyHandle> allFamilies;
@@ -77,12 +78,14 @@ final class RocksDbEngine implements StorageEngine {
   private RocksDbEngine(
       Path directory,
       DirectoryLock lock,
+      NativeDirectoryName name,
       RocksDbSettings settings,
       RocksDB database,
       List<ColumnFamilyHandle> allFamilies,
       Map<Table, ColumnFamilyHandle> families) {
     this.directory = directory;
     this.lock = lock;
+    this.name = name;
     this.settings = settings;
     this.database = database;
     this.allFamilies = allFamilies;
@@ -92,19 +95,25 @@ final class RocksDbEngine implements StorageEngine {
   static RocksDbEngine open(StorageOptions options) {
     DirectoryLock lock = DirectoryLock.acquire(options.directory());
     boolean complete = false;
+    NativeDirectoryName name = null;
     try {
-      RocksDbDirectory.check(options.directory(), options.tables());
-      RocksDbEngine opened = open(options, lock);
+      name = NativeDirectoryName.open(options.directory());
+      RocksDbDirectory.check(options.directory(), name, options.tables());
+      RocksDbEngine opened = open(options, lock, name);
       complete = true;
       return opened;
     } finally {
       if (!complete) {
+        if (name != null) {
+          name.close();
+        }
         lock.close();
       }
     }
   }
 
-  private static RocksDbEngine open(StorageOptions options, DirectoryLock lock) {
+  private static RocksDbEngine open(
+      StorageOptions options, DirectoryLock lock, NativeDirectoryName name) {
     Path directory = options.directory();
     RocksDbSettings settings =
         new RocksDbSettings(options.memoryBytesMax(), options.openFilesMax());
@@ -119,13 +128,12 @@ final class RocksDbEngine implements StorageEngine {
     }
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try {
-      RocksDB database =
-          RocksDB.open(settings.database, directory.toString(), descriptors, handles);
+      RocksDB database = RocksDB.open(settings.database, name.text(), descriptors, handles);
       Map<Table, ColumnFamilyHandle> families = new LinkedHashMap<>();
       for (int i = 0; i < options.tables().size(); i++) {
         families.put(options.tables().get(i), handles.get(i + 1));
       }
-      return new RocksDbEngine(directory, lock, settings, database, handles, families);
+      return new RocksDbEngine(directory, lock, name, settings, database, handles, families);
     } catch (RocksDBException e) {
       settings.close();
       throw RocksDbFailures.of("open the store", directory, e);
@@ -350,6 +358,7 @@ final class RocksDbEngine implements StorageEngine {
     allFamilies.forEach(ColumnFamilyHandle::close);
     database.close();
     settings.close();
+    name.close();
     lock.close();
   }
 

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.backendrocksdb;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name under which RocksDB finds a directory.
+ *
+ * <p>RocksDB's binding passes paths in JNI's modified UTF-8. That differs from the file system's
+ * name for characters above U+FFFF, and for all non-ASCII characters if the locale is not UTF-8.
+ * Such a directory is held open and named by its descriptor in {@code /proc}. A symbolic link would
+ * need a writable directory with a plain name, which a container may not have.
+ */
+final class NativeDirectoryName implements AutoCloseable {
+  private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+
+  private final String text;
+
+  /** The C library's handle of the open directory; null if the path itself is used. */
+  private final @Nullable MemorySegment handle;
+
+  private NativeDirectoryName(String text, @Nullable MemorySegment handle) {
+    this.text = text;
+    this.handle = handle;
+  }
+
+  /** The name of {@code directory}, which must exist. It is valid until it is closed. */
+  static NativeDirectoryName open(Path directory) {
+    String path = directory.toString();
+    byte[] bytes = path.getBytes(Charset.forName(System.getProperty("sun.jnu.encoding"), UTF_8));
+    if (path.codePoints().allMatch(Character::isBmpCodePoint)
+        && Arrays.equals(bytes, path.getBytes(UTF_8))) {
+      return new NativeDirectoryName(path, null);
+    }
+    MemorySegment handle;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment name = arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(bytes, bytes.length + 1));
+      handle =
+          Files.isDirectory(DESCRIPTORS)
+              ? (MemorySegment) call("opendir", ADDRESS, name)
+              : MemorySegment.NULL;
+    }
+    if (handle.address() == 0) {
+      throw new StorageException.Failed(
+          "RocksDB does not support the characters in '" + directory + "'; use an ASCII path",
+          new IOException("cannot open the directory through " + DESCRIPTORS));
+    }
+    return new NativeDirectoryName(DESCRIPTORS + "/" + call("dirfd", JAVA_INT, handle), handle);
+  }
+
+  String text() {
+    return text;
+  }
+
+  @Override
+  public void close() {
+    if (handle != null) {
+      var _ = call("closedir", JAVA_INT, handle);
+    }
+  }
+
+  @SuppressWarnings("restricted") // Native access is enabled for RocksDB's own library.
+  private static Object call(String function, MemoryLayout result, MemorySegment argument) {
+    Linker linker = Linker.nativeLinker();
+    try {
+      return linker
+          .downcallHandle(
+              linker.defaultLookup().findOrThrow(function), FunctionDescriptor.of(result, ADDRESS))
+          .invoke(argument);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the C library's '" + function + "'", e);
+    }
+  }
+}
