@@ -7,6 +7,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -45,6 +46,22 @@ final class AotCacheTest {
     assertThat(loaded(log, "file:"))
         .filteredOn(name -> !name.startsWith(WITHOUT_LIBRARY) && !name.startsWith(HELP))
         .isEmpty();
+  }
+
+  /** Machine code would be for the processor of the build, and crash on an older one. */
+  @Test
+  void cacheHoldsNoMachineCode(@TempDir Path folder) throws Exception {
+    Path log = folder.resolve("code.log");
+    String options = "-XX:+AOTAdapterCaching -XX:+AOTStubCaching -Xlog:aot+codecache*:file=" + log;
+
+    var help =
+        ServerProcess.run(
+            folder,
+            Map.of("CAIRN_JAVA_OPTIONS", options),
+            List.of(ServerProcess.launcher().toAbsolutePath().toString(), "--help"));
+
+    assertThat(help.exitCode()).isZero();
+    assertThat(log).content().contains("AOT Code Cache is empty");
   }
 
   /** The cache has the manifest of each jar, and every start parses them. */

@@ -16,6 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packaged server can be called from anywhere, in whatever way, with nothing set. */
 final class LauncherTest {
@@ -196,11 +199,41 @@ final class LauncherTest {
     return path.toAbsolutePath().normalize().toString();
   }
 
-  @Test
-  void namesNeedNotBeAscii() throws Exception {
-    Path dataDir = scratch.resolve("données-ü-雪");
+  /** Java rounds the heap up to whole pages, and those of arm64 may have 512 MB. */
+  @ParameterizedTest
+  @CsvSource({
+    "[always] madvise never, 2097152, true",
+    "always madvise [never], 2097152, false",
+    "always [madvise] never, 33554432, false",
+    "[always] madvise never, 536870912, false"
+  })
+  void hugePagesAreUsedOnlyIfTheyAreSmall(String mode, String bytes, boolean areUsed)
+      throws Exception {
+    Files.writeString(scratch.resolve("enabled"), mode + "\n");
+    Files.writeString(scratch.resolve("hpage_pmd_size"), bytes + "\n");
+    Path copy =
+        Files.writeString(
+            scratch.resolve("cairn"),
+            Files.readString(LAUNCHER)
+                .replace("/sys/kernel/mm/transparent_hugepage", ".")
+                .replace("\"$home/runtime/bin/java\"", "/bin/echo"));
 
-    try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.CAIRN, "mémbre", dataDir);
+    var ended = ServerProcess.run(scratch, Map.of(), List.of("/bin/sh", copy.toString()));
+
+    assertThat(ended.lines().getFirst()).contains("-Xmx");
+    assertThat(ended.lines().getFirst().contains("-XX:+UseTransparentHugePages"))
+        .isEqualTo(areUsed);
+  }
+
+  /** JNI has an encoding of its own for characters above U+FFFF. */
+  @ParameterizedTest
+  @ValueSource(strings = {"rocksdb", "lmdb", "sqlite"})
+  void namesNeedNotBeAscii(String backend) throws Exception {
+    Path dataDir = scratch.resolve("données ü-雪-\uD83D\uDD27-100%?");
+
+    try (ServerProcess server =
+            ServerProcess.start(
+                ServerProcess.Kind.CAIRN, "mémbre", dataDir, "--backend=" + backend);
         GrpcClient client = new GrpcClient(server.port())) {
       List<Member> members =
           client.cluster().memberList(MemberListRequest.getDefaultInstance()).getMembersList();
