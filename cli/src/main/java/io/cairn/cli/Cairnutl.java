@@ -68,7 +68,8 @@ public final class Cairnutl {
             .setExpandAtFiles(false)
             .setOverwrittenOptionsAllowed(true);
     try {
-      return execute(line.parseArgs(arguments.toArray(String[]::new)));
+      return execute(
+          line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)));
     } catch (ParameterException e) {
       String command = e.getCommandLine().getCommandSpec().qualifiedName();
       terminal.err().println("Error: " + message(e, command));

@@ -72,6 +72,36 @@ final class SnapshotTest {
             """);
   }
 
+  /** The first is the order in Kubernetes' guide. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--data-dir D snapshot restore F --backend lmdb",
+        "snapshot --data-dir=D restore --backend lmdb F",
+        "--skip-hash-check snap --backend lmdb rest F --data-dir D",
+        "--initial-cluster-token snapshot -w json --timeout 1s --backend=lmdb --data-dir D snapshot"
+            + " restore F"
+      })
+  void flagsMayPrecedeTheirCommand(String line) throws IOException {
+    String file = new TestBackup().keys(3).write(scratch.resolve("b.db")).toString();
+    Path restored = scratch.resolve("restored");
+
+    ToolRun run =
+        run(
+            Arrays.stream(line.split(" ", -1))
+                .map(word -> word.equals("F") ? file : word.replace("D", restored.toString()))
+                .toArray(String[]::new));
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(restored.resolve("member")).isDirectory();
+  }
+
+  @Test
+  void flagOfAnotherCommandIsRefusedBeforeACommandToo() {
+    assertThat(run("--data-dir", "d", "snapshot", "status", "b.db").err())
+        .startsWith("Error: unknown flag: --data-dir");
+  }
+
   /** A script may add its options to those of an alias. */
   @Test
   void lastOfEqualOptionsCounts() throws IOException {

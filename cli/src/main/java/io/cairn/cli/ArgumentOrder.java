@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * etcdutl accepts the flags of a command anywhere, even before its name. picocli accepts them only
+ * after it, so the names of commands are moved to the front.
+ */
+final class ArgumentOrder {
+  private ArgumentOrder() {}
+
+  /** The names of commands below {@code root}, followed by all other arguments in their order. */
+  static List<String> commandsFirst(CommandSpec root, List<String> arguments) {
+    List<String> ordered = new ArrayList<>(arguments);
+    CommandSpec group = root;
+    int names = 0;
+    for (int i = 0; i < ordered.size() && !ordered.get(i).equals("--"); i++) {
+      String argument = ordered.get(i);
+      if (argument.startsWith("-")) {
+        i += takesValue(group, argument) ? 1 : 0;
+        continue;
+      }
+      List<CommandSpec> meant =
+          group.subcommands().entrySet().stream()
+              .filter(command -> command.getKey().startsWith(argument))
+              .map(command -> command.getValue().getCommandSpec())
+              .toList();
+      if (meant.size() != 1) {
+        break; // An operand, or an error that picocli reports.
+      }
+      ordered.add(names++, ordered.remove(i));
+      group = meant.getFirst();
+    }
+    return ordered;
+  }
+
+  /** Whether the next argument is the value of {@code flag}, in any command of {@code group}. */
+  private static boolean takesValue(CommandSpec group, String flag) {
+    OptionSpec option = group.optionsMap().get(flag);
+    return option != null
+        ? option.arity().min() > 0
+        : group.subcommands().values().stream()
+            .map(CommandLine::getCommandSpec)
+            .anyMatch(command -> takesValue(command, flag));
+  }
+}
