@@ -83,6 +83,8 @@ spec:
       # A node that fails must not take two members with it.
       topologySpreadConstraints:
         - maxSkew: 1
+          # Without this, two members share a node if there are fewer nodes than replicas.
+          minDomains: 3
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
