@@ -35,9 +35,9 @@ record Founding(
           case Discovery.None _ -> new DiscoveredOrigin(name, origin);
           case Discovery.Dns dns -> {
             // Forged records could name any host that has a certificate.
-            certificateName.accept(dns.domain());
-            yield SrvDiscovery.find(
-                name, origin, dns, new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM));
+            certificateName.accept(SearchList.withoutRoot(dns.domain()));
+            yield SrvDiscovery.ofSystem()
+                .find(name, origin, dns, new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM));
           }
           case Discovery.Registry registry -> {
             try (RegistryDiscovery discovery =

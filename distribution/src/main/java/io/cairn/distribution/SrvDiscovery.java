@@ -30,16 +30,35 @@ import javax.naming.directory.InitialDirContext;
 final class SrvDiscovery {
   private static final String TIMEOUT_MILLIS = "2000";
   private static final String ATTEMPTS = "3";
+  private static final String DEFAULT_TOKEN = "etcd-cluster";
 
-  private SrvDiscovery() {}
+  /** Asks a name server. */
+  @FunctionalInterface
+  interface Lookup {
+    /** The SRV records of a full name: priority, weight, port and host, separated by spaces. */
+    List<String> records(String name) throws NamingException;
+  }
+
+  private final SearchList search;
+  private final Lookup lookup;
+
+  SrvDiscovery(SearchList search, Lookup lookup) {
+    this.search = search;
+    this.lookup = lookup;
+  }
+
+  /** Discovery with the name servers and the search list of this machine. */
+  static SrvDiscovery ofSystem() {
+    return new SrvDiscovery(SearchList.ofSystem(), SrvDiscovery::records);
+  }
 
   /**
    * The founders of the cluster to which a new member belongs.
    *
    * @throws StartException if there are no records, or none for this member
    */
-  static DiscoveredOrigin find(
-      String name, Origin configured, Discovery.Dns dns, PeerUrlMatch match) throws StartException {
+  DiscoveredOrigin find(String name, Origin configured, Discovery.Dns dns, PeerUrlMatch match)
+      throws StartException {
     List<String> urls = new ArrayList<>();
     List<String> failures = new ArrayList<>();
     addUrls("https", "_etcd-server-ssl", dns, urls, failures);
@@ -62,25 +81,31 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
+    // Version 0.1.0 always derives ids from the domain, and may be among the founders.
+    String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new DiscoveredOrigin(
-        self,
-        new Origin(founders, configured.joins(), dns.domain(), configured.advertisedPeerUrls()));
+        self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));
   }
 
-  private static void addUrls(
+  /** Adds the URLs in the records of the first name of the search list that has any. */
+  private void addUrls(
       String scheme, String service, Discovery.Dns dns, List<String> urls, List<String> failures) {
-    String name = service + dns.suffix() + "._tcp." + dns.domain();
-    try {
-      for (String record : records(name)) {
-        String[] parts = record.split(" ", -1); // Priority, weight, port and host.
-        String host =
-            parts[3].endsWith(".") ? parts[3].substring(0, parts[3].length() - 1) : parts[3];
-        urls.add(scheme + "://" + host + ":" + parts[2]);
+    for (String name : search.candidates(service + dns.suffix() + "._tcp." + dns.domain())) {
+      try {
+        List<String> records = lookup.records(name);
+        for (String record : records) {
+          String[] parts = record.split(" ", -1);
+          urls.add(scheme + "://" + SearchList.withoutRoot(parts[3]) + ":" + parts[2]);
+        }
+        if (!records.isEmpty()) {
+          return;
+        }
+        failures.add(name + ": no SRV records");
+      } catch (NameNotFoundException e) {
+        failures.add(name + ": no such host");
+      } catch (NamingException e) {
+        failures.add(name + ": " + e);
       }
-    } catch (NameNotFoundException e) {
-      failures.add(name + ": no such host");
-    } catch (NamingException e) {
-      failures.add(name + ": " + e);
     }
   }
 

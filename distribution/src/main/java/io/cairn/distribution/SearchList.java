@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The resolver's rules for completing a name, as resolv.conf(5) describes them. The JDK applies
+ * them to host names, but not to SRV records.
+ *
+ * @param domains the domains that are appended to a name
+ * @param dotsMin a name with at least this many dots is first tried as it is
+ */
+record SearchList(List<String> domains, int dotsMin) {
+  private static final String DOTS_OPTION = "ndots:";
+  private static final int DOTS_MAX = 15;
+
+  /** The rules of this machine. */
+  static SearchList ofSystem() {
+    return parse(read("/etc/resolv.conf"), read("/proc/sys/kernel/hostname").strip());
+  }
+
+  /** The rules in {@code configuration}; without a list there, the domain of the host is used. */
+  static SearchList parse(String configuration, String hostName) {
+    int dot = hostName.indexOf('.');
+    List<String> domains = dot < 0 ? List.of() : List.of(hostName.substring(dot + 1));
+    int dotsMin = 1;
+    for (String line : configuration.lines().toList()) {
+      List<String> words = List.of(line.strip().split("\\s+", -1));
+      List<String> values = words.subList(1, words.size());
+      switch (words.getFirst()) {
+        case "search" -> domains = values;
+        case "domain" -> domains = values.stream().limit(1).toList();
+        case "options" -> {
+          for (String option : values) {
+            if (option.matches(DOTS_OPTION + "[0-9]{1,9}")) {
+              dotsMin =
+                  Math.min(DOTS_MAX, Integer.parseInt(option.substring(DOTS_OPTION.length())));
+            }
+          }
+        }
+        default -> {
+          // A comment, or a setting that does not concern names.
+        }
+      }
+    }
+    return new SearchList(
+        domains.stream().map(SearchList::withoutRoot).filter(each -> !each.isEmpty()).toList(),
+        dotsMin);
+  }
+
+  /** The full names to try for {@code name}, in order. A name that ends with a dot is complete. */
+  List<String> candidates(String name) {
+    if (name.endsWith(".")) {
+      return List.of(withoutRoot(name));
+    }
+    List<String> names = new ArrayList<>();
+    domains.forEach(domain -> names.add(name + "." + domain));
+    names.add(name.chars().filter(c -> c == '.').count() >= dotsMin ? 0 : names.size(), name);
+    return names;
+  }
+
+  /** The name without its final dot, if it has one. */
+  static String withoutRoot(String name) {
+    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+  }
+
+  private static String read(String file) {
+    try {
+      return Files.readString(Path.of(file), ISO_8859_1);
+    } catch (IOException e) {
+      return ""; // The system's resolver uses its defaults then, too.
+    }
+  }
+}
