@@ -2,12 +2,9 @@
 package io.cairn.distribution.config;
 
 import io.cairn.distribution.config.Configuration.Notice;
-import io.cairn.environment.FileFailure;
-import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,22 +14,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
  * Reads etcd's configuration file: YAML, and therefore JSON too.
  *
  * <p>Keys are the names of options, without regard to case; a null keeps the default, durations are
  * numbers of nanoseconds. Keys that are not known are ignored with a warning, as a member must
- * start with the file of another release; but not where they may stand for protection: a mistyped
- * {@code cert-file} must not leave the member unprotected.
+ * start with the file of another release; but a key that resembles a security setting is refused: a
+ * mistyped {@code cert-file} must not leave the member unprotected.
  */
 final class ConfigFile {
-  private static final long BYTES_MAX = 1 << 20;
-
   /** Options that cannot be set in a file. */
   private static final Set<String> FLAGS_ONLY =
       Set.of(
@@ -63,6 +54,9 @@ final class ConfigFile {
   private static final String ANY_CLIENT_ADDRESS =
       "client-transport-security.skip-client-san-verification";
 
+  /** Options that etcd had before version 3.4, and that older files still have. */
+  private static final Set<String> RETIRED = Set.of("ca-file", "peer-ca-file");
+
   private static final String UNKNOWN = "unknown key in the configuration file has no effect";
 
   /** What YAML 1.1 takes for true and false, and etcd with it. */
@@ -78,6 +72,11 @@ final class ConfigFile {
   private final Mistakes mistakes = new Mistakes();
   private final Map<String, String> values = new LinkedHashMap<>();
 
+  /** Keys of security sections that stand for an option without being its key. */
+  private final List<Synonym> synonyms = new ArrayList<>();
+
+  private record Synonym(String key, Option option, Object value) {}
+
   private ConfigFile(Path path, List<Notice> notices) {
     this.path = path;
     this.notices = notices;
@@ -90,39 +89,16 @@ final class ConfigFile {
    * @throws ConfigException if it cannot be read, or naming everything in it that is wrong
    */
   static Map<String, String> read(Path path, List<Notice> notices) {
-    Object content = load(path);
+    Object content = ConfigDocument.load(path, notices);
     if (!(content instanceof Map<?, ?> entries)) {
       throw ConfigException.invalid(
           "the configuration file '" + path + "' does not hold names and values");
     }
     ConfigFile file = new ConfigFile(path, notices);
     entries.forEach((key, value) -> file.mistakes.check(() -> file.take(name(key), value)));
+    file.synonyms.forEach(synonym -> file.mistakes.check(() -> file.take(synonym)));
     file.mistakes.throwIfAny();
     return file.values;
-  }
-
-  private static Object load(Path path) {
-    try {
-      if (Files.size(path) > BYTES_MAX) {
-        throw ConfigException.invalid(
-            "the configuration file '" + path + "' is larger than " + BYTES_MAX + " bytes");
-      }
-      String text = ConfigText.withoutTabs(ConfigText.decode(Files.readAllBytes(path), path));
-      Object content =
-          new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text);
-      return content == null ? Map.of() : content;
-    } catch (NoSuchFileException e) {
-      throw ConfigException.invalid("there is no configuration file '" + path + "'");
-    } catch (IOException e) {
-      throw ConfigException.invalid(
-          "cannot read the configuration file '" + path + "': " + FileFailure.describe(e));
-    } catch (YamlEngineException e) {
-      throw ConfigException.invalid(
-          "the configuration file '"
-              + path
-              + "' is not valid YAML: "
-              + String.valueOf(e.getMessage()).replace('\n', ' '));
-    }
   }
 
   private static String name(Object key) {
@@ -167,14 +143,55 @@ final class ConfigFile {
     }
     if (option != null) {
       put(option, value);
-    } else if (SECURITY.containsKey(section)) {
-      throw wrong("'%s' has no key '%s'%s".formatted(section, key, meant(key, names.keySet())));
+      return;
+    }
+    if (SECURITY.containsKey(section)) {
+      Option intended = intendedBy(key, names);
+      if (intended != null) {
+        synonyms.add(new Synonym(section + "." + key, intended, value));
+        return;
+      }
+      List<String> known =
+          Stream.concat(names.keySet().stream(), names.values().stream()).sorted().toList();
+      if (NearestName.of(key, known) != null) {
+        throw wrong("'%s' has no key '%s'%s".formatted(section, key, meant(key, known)));
+      }
+    }
+    ignored(section + "." + key, UNKNOWN + meant(key, names.keySet()));
+  }
+
+  /**
+   * The option that a key of a security section stands for, although etcd ignores it. Guides write
+   * the names of flags there, and the retired {@code ca-file}.
+   */
+  private static @Nullable Option intendedBy(String key, Map<String, String> names) {
+    String flag = RETIRED.contains(key) ? key.replace("ca-file", "trusted-ca-file") : key;
+    String name = names.getOrDefault(flag, flag);
+    return SecurityOptions.contains(name) ? OptionTable.find(name) : null;
+  }
+
+  /** The proper key wins, so that a file which has both means what it means to etcd. */
+  private void take(Synonym synonym) {
+    String name = synonym.option().name();
+    if (values.getOrDefault(name, "").isEmpty()) {
+      put(synonym.option(), synonym.value());
+      notices.add(
+          new Notice(
+              true,
+              "key in the configuration file is taken for --" + name + "; etcd ignores it",
+              "key",
+              synonym.key()));
     } else {
-      ignored(section + "." + key, UNKNOWN + meant(key, names.keySet()));
+      ignored(
+          synonym.key(), "key in the configuration file has no effect; another key sets --" + name);
     }
   }
 
   private void unknown(String key) {
+    if (RETIRED.contains(key)) {
+      ignored(key, UNKNOWN + "; use 'trusted-ca-file' in a section on transport security");
+      return;
+    }
     List<String> known =
         Stream.of(
                 OptionTable.ALL.stream().map(Option::name),

@@ -2,16 +2,16 @@
 package io.cairn.distribution.config;
 
 import io.cairn.distribution.config.ServerConfig.Cluster;
-import io.cairn.distribution.config.ServerConfig.Compaction;
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Limits;
 import io.cairn.distribution.config.ServerConfig.Listen;
 import io.cairn.distribution.config.ServerConfig.Log;
 import io.cairn.distribution.config.ServerConfig.Origin;
-import io.cairn.environment.GoDuration;
+import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.transport.TransportOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,16 +35,12 @@ final class ConfigResolver {
   private static final int SAMPLES_MAX = 1_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
-  private static final long NANOS_PER_HOUR = 3_600_000_000_000L;
   private static final long REQUEST_WARNING_NANOS = 300_000_000;
 
   /**
    * In a configuration file 60 is 60 nanoseconds, at which the server would do nothing but compare.
    */
   private static final long COMPARISON_NANOS_MIN = 1_000_000_000L;
-
-  /** The server looks ten times in that period whether there is something to compact. */
-  private static final long RETENTION_NANOS_MIN = 10 * NANOS_PER_MILLI;
 
   private static final long PROGRESS_INTERVAL_NANOS = 600_000_000_000L;
 
@@ -82,7 +78,7 @@ final class ConfigResolver {
     mistakes.check(() -> joins(values.text("initial-cluster-state")));
     mistakes.check(() -> initialCluster("", List.of()));
     mistakes.check(() -> new DiscoveryOptions(values).resolve());
-    mistakes.check(this::compaction);
+    mistakes.check(() -> new CompactionOptions(values).resolve());
     mistakes.check(this::memoryBytes);
     mistakes.check(this::tracing);
     mistakes.check(() -> new AuthOptions(values).resolve());
@@ -127,10 +123,10 @@ final class ConfigResolver {
           "--distributed-tracing-address must be \"host:port\", not \"" + collector + "\"");
     }
     long samples = values.number("distributed-tracing-sampling-rate");
-    if (samples > SAMPLES_MAX) {
+    if (samples < 0 || samples > SAMPLES_MAX) {
       throw ConfigException.invalid(
-          "distributed tracing configurition is not valid: (tracing sampling rate must be less than"
-              + " 1000000)");
+          "distributed tracing configurition is not valid: (tracing sampling rate must be %s)"
+              .formatted(samples < 0 ? "positive" : "less than 1000000"));
     }
     return Optional.of(
         new ServerConfig.Tracing(
@@ -331,6 +327,13 @@ final class ConfigResolver {
     if (!values.isGiven("initial-cluster")) {
       return Map.of(name, advertised);
     }
+    if (Files.isDirectory(dataDir(values).resolve(MemberDirectory.MEMBER))) {
+      return values.orIgnored("the member has a data directory", this::listedMembers, Map.of());
+    }
+    return listedMembers();
+  }
+
+  private Map<String, List<String>> listedMembers() {
     Map<String, List<String>> members = new TreeMap<>();
     for (String part : values.words("initial-cluster")) {
       if (part.isEmpty()) {
@@ -358,50 +361,10 @@ final class ConfigResolver {
         progress <= 0
             ? PROGRESS_INTERVAL_NANOS
             : Math.clamp(progress, NANOS_PER_MILLI, PROGRESS_INTERVAL_NANOS_MAX),
-        compaction(),
+        new CompactionOptions(values).resolve(),
         new KernelOptions.Warnings(
             values.nanos("warning-apply-duration"),
             requests == 0 ? REQUEST_WARNING_NANOS : requests));
-  }
-
-  private Compaction compaction() {
-    String retention = values.text("auto-compaction-retention");
-    String mode = values.text("auto-compaction-mode");
-    try {
-      return switch (mode) {
-        case "periodic" -> {
-          long nanos =
-              retention.matches("[0-9]+")
-                  ? Math.multiplyExact(Long.parseLong(retention), NANOS_PER_HOUR)
-                  : GoDuration.parse(retention);
-          refuseNegative(nanos, retention);
-          yield nanos == 0
-              ? new Compaction.Off()
-              : new Compaction.Periodic(Math.max(RETENTION_NANOS_MIN, nanos));
-        }
-        case "revision" -> {
-          long revisions = Long.parseLong(retention);
-          refuseNegative(revisions, retention);
-          yield revisions == 0 ? new Compaction.Off() : new Compaction.Revisions(revisions);
-        }
-        case "" -> throw ConfigException.invalid("undefined auto-compaction-mode");
-        default -> throw ConfigException.invalid("unknown auto-compaction-mode \"" + mode + "\"");
-      };
-    } catch (NumberFormatException e) {
-      throw ConfigException.invalid(
-          ("error parsing CompactionRetention: --auto-compaction-retention=%s must be a whole"
-                  + " number when --auto-compaction-mode is '%s'")
-              .formatted(retention, mode));
-    } catch (IllegalArgumentException | ArithmeticException e) {
-      throw ConfigException.invalid(
-          "error parsing CompactionRetention: --auto-compaction-retention: " + e.getMessage());
-    }
-  }
-
-  private static void refuseNegative(long value, String retention) {
-    if (value < 0) {
-      throw new IllegalArgumentException("it must not be negative: " + retention);
-    }
   }
 
   private long memoryBytes() {

@@ -18,7 +18,10 @@ final class ConfigText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
   /** A key at the beginning of a line, and what separates it from its value. */
-  private static final Pattern KEY = Pattern.compile("(?m)^([ -]*[\\w-]+:)[ \\t]+");
+  private static final Pattern KEY = Pattern.compile("(?m)^([ -]*[\"']?[\\w-]+[\"']?:)[ \\t]+");
+
+  /** The white space after a quoted value or a list, up to a comment or the end of the line. */
+  private static final Pattern TRAILING = Pattern.compile("(?m)(?<=[\"'\\]}])[ \\t]+(?=#|$)");
 
   private ConfigText() {}
 
@@ -43,13 +46,15 @@ final class ConfigText {
   }
 
   /**
-   * The text with spaces for the tabs that YAML permits: in JSON, and behind a key. The library
-   * refuses them. Those that indent a block stay, since YAML does not say how far.
+   * The text with spaces for the tabs that YAML permits: in JSON, and after a key or a value. The
+   * library refuses them. Those that indent a block stay, since YAML does not say how far.
    */
   static String withoutTabs(String text) {
     return text.stripLeading().startsWith("{")
         ? text.replace('\t', ' ')
-        : KEY.matcher(text).replaceAll("$1 ");
+        : TRAILING
+            .matcher(KEY.matcher(text).replaceAll("$1 "))
+            .replaceAll(space -> space.group().replace('\t', ' '));
   }
 
   private static Charset charsetOf(byte[] bytes) {

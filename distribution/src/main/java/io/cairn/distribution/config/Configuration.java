@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +136,21 @@ public final class Configuration {
     Notice warning = new Notice(true, message, field, value);
     if (!notices.contains(warning)) {
       notices.add(warning);
+    }
+  }
+
+  /**
+   * Resolves options that are not used. As in etcd, an error in them does not prevent the start.
+   *
+   * @param why the reason that they are not used, for the warning
+   * @return {@code fallback} if they are invalid
+   */
+  <T> T orIgnored(String why, Supplier<T> options, T fallback) {
+    try {
+      return options.get();
+    } catch (ConfigException | IllegalArgumentException e) {
+      warn("ignoring invalid options because " + why, "error", String.valueOf(e.getMessage()));
+      return fallback;
     }
   }
 

@@ -79,7 +79,12 @@ final class DiscoveryOptions {
       throw ConfigException.invalid(
           "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
     }
-    boolean isStatic = values.isGiven("initial-cluster");
+    // Templates leave the key empty, and etcd's sample file has the default.
+    String initial = values.text("initial-cluster");
+    boolean isStatic =
+        values.isGiven("initial-cluster")
+            && !initial.isEmpty()
+            && !(values.isFromFile() && initial.equals("default=http://localhost:2380"));
     if ((isStatic ? 1 : 0) + (domain.isEmpty() ? 0 : 1) + (endpoints.isEmpty() ? 0 : 1) > 1) {
       throw ConfigException.invalid(
           "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\","

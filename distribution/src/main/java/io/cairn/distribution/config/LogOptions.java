@@ -38,7 +38,7 @@ final class LogOptions {
         switch (values.text("log-level").toLowerCase(Locale.ROOT)) {
           case "debug" -> Level.DEBUG;
           case "info", "" -> Level.INFO;
-          case "warn" -> Level.WARN;
+          case "warn", "warning" -> Level.WARN;
           case "error" -> Level.ERROR;
           case "dpanic", "panic", "fatal" -> Level.FATAL;
           default ->

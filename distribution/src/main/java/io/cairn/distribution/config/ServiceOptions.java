@@ -3,8 +3,8 @@ package io.cairn.distribution.config;
 
 import static io.cairn.distribution.config.Option.Kind.BOOL;
 import static io.cairn.distribution.config.Option.Kind.DURATION;
+import static io.cairn.distribution.config.Option.Kind.SIGNED;
 import static io.cairn.distribution.config.Option.Kind.TEXT;
-import static io.cairn.distribution.config.Option.Kind.UNSIGNED;
 import static io.cairn.distribution.config.Option.Kind.URLS;
 import static io.cairn.distribution.config.Option.Kind.WORDS;
 import static io.cairn.distribution.config.OptionSection.WORKS;
@@ -82,7 +82,7 @@ final class ServiceOptions {
         .add("distributed-tracing-instance-id", TEXT, "", WORKS, "Id of this member.")
         .add(
             "distributed-tracing-sampling-rate",
-            UNSIGNED,
+            SIGNED,
             "0",
             WORKS,
             "Traced requests per million.");

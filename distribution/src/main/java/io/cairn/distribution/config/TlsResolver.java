@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Resolves the options about TLS, and what they mean for the URLs on which the server listens. */
 final class TlsResolver {
@@ -20,6 +22,8 @@ final class TlsResolver {
 
   /** Certificates cannot name a time after the year 9999. */
   private static final int YEARS_MAX = 1000;
+
+  private static final Pattern TLS_SCHEME = Pattern.compile("(?i)\\b(https|unixs):");
 
   private final Configuration values;
   private final Path dataDir;
@@ -52,6 +56,25 @@ final class TlsResolver {
   }
 
   private Port clients() {
+    return hasTls("listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")
+        ? clientPort()
+        : values.orIgnored("no client URL uses TLS", this::clientPort, Port.NONE);
+  }
+
+  /** With a certificate, the member may have to reach others by TLS whatever its own URLs are. */
+  private Port peers() {
+    return hasTls("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster")
+            || path("peer-cert-file").isPresent()
+            || path("peer-key-file").isPresent()
+        ? peerPort()
+        : values.orIgnored("no peer URL uses TLS", this::peerPort, Port.NONE);
+  }
+
+  private boolean hasTls(String... options) {
+    return Stream.of(options).anyMatch(option -> TLS_SCHEME.matcher(values.text(option)).find());
+  }
+
+  private Port clientPort() {
     return new Port(
         own("", "client", "listen-client-urls"),
         Optional.empty(), // This member is never a client of its own.
@@ -65,7 +88,7 @@ final class TlsResolver {
             false));
   }
 
-  private Port peers() {
+  private Port peerPort() {
     Optional<Credentials> own = own("peer-", "peer", "listen-peer-urls");
     Optional<Credentials> dialer =
         files("peer-client-cert-file", "peer-client-key-file", "peer-key-password-file");

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConfigFileTest {
   private static final String MARK = "\uFEFF";
@@ -158,6 +159,76 @@ final class ConfigFileTest {
                 "client-cert-allowed-hostname", "c",
                 "client-cert-allowed-cn", "e",
                 "client-crl-file", "d"));
+  }
+
+  @Test
+  void lastOfRepeatedKeysCountsAndReplacesAWholeSection() throws IOException {
+    Map<String, String> values =
+        read(
+            """
+            name: first
+            max-txn-ops: 7
+            client-transport-security: {cert-file: a, auto-tls: false}
+            name: last
+            max-txn-ops:
+            client-transport-security: {auto-tls: false, auto-tls: true}
+            """);
+
+    assertThat(values).isEqualTo(Map.of("name", "last", "auto-tls", "true"));
+    assertThat(notices)
+        .allMatch(notice -> notice.warning() && notice.message().startsWith("key is repeated"))
+        .extracting(Notice::value)
+        .containsExactly(
+            "name",
+            "max-txn-ops",
+            "client-transport-security",
+            "client-transport-security.auto-tls");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"---\nname: m2\n", "---\n[broken\n", "...\nname: m2\n"})
+  void onlyTheFirstDocumentIsRead(String appended) throws IOException {
+    assertThat(read("name: m1\n" + appended)).isEqualTo(Map.of("name", "m1"));
+    assertThat(notices).singleElement().asString().contains("only the first YAML document");
+  }
+
+  @Test
+  void finalSeparatorAndTabsAfterValuesMeanNothing() throws IOException {
+    assertThat(read("---\n\"name\":\t'm1'\t# one\nlog-outputs: [stdout]\t\r\n---\n"))
+        .isEqualTo(Map.of("name", "m1", "log-outputs", "stdout"));
+    assertThat(notices).isEmpty();
+  }
+
+  @Test
+  void flagNamesInSecuritySectionsMeanTheirOptionsUnlessTheProperKeyIsSet() throws IOException {
+    Map<String, String> values =
+        read(
+            """
+            peer-ca-file: retired
+            client-transport-security: {ca-file: a, trusted-ca-file: b, debug: false}
+            peer-transport-security:
+              {ca-file: c, trusted-ca-file: '', peer-client-cert-auth: true, tls-min-version: TLS1.3}
+            """);
+
+    assertThat(values)
+        .isEqualTo(
+            Map.of(
+                "trusted-ca-file", "b",
+                "peer-trusted-ca-file", "c",
+                "peer-client-cert-auth", "true",
+                "tls-min-version", "TLS1.3"));
+    assertThat(notices)
+        .allMatch(Notice::warning)
+        .extracting(Notice::value, notice -> notice.message().contains("is taken for"))
+        .containsExactly(
+            tuple("peer-ca-file", false),
+            tuple("client-transport-security.debug", false),
+            tuple("client-transport-security.ca-file", false),
+            tuple("peer-transport-security.ca-file", true),
+            tuple("peer-transport-security.peer-client-cert-auth", true),
+            tuple("peer-transport-security.tls-min-version", true));
+    assertThatThrownBy(() -> read("peer-transport-security: {peer-client-cert-aut: true}"))
+        .hasMessageContaining("did you mean 'peer-client-cert-auth'?");
   }
 
   private Map<String, String> read(String text) throws IOException {

@@ -50,12 +50,13 @@ final class ConfigurationMistakesTest {
               "invalid value \"127.0.0.1:2380\" for flag -listen-peer-urls: a URL begins with"
                   + " http://, https://, unix:// or unixs://: \"127.0.0.1:2380\""),
           new Mistake(
-              "--auto-compaction-mode=revision --auto-compaction-retention=1h",
+              "--auto-compaction-mode=revision --auto-compaction-retention=1k",
               1,
-              "error parsing CompactionRetention: --auto-compaction-retention=1h must be a whole"
-                  + " number when --auto-compaction-mode is 'revision'"),
+              "error parsing CompactionRetention: --auto-compaction-retention: time: invalid"
+                  + " duration \"1k\""),
           new Mistake(
-              "--trusted-ca-file=ca --election-timeout=60000 --cert-file=crt",
+              "--trusted-ca-file=ca --election-timeout=60000 --cert-file=crt"
+                  + " --listen-metrics-urls=https://127.0.0.1:1",
               1,
               "KeyFile and CertFile must both be present[key: , cert: crt]; look at"
                   + " --key-file and --cert-file; --election-timeout[60000ms] is too long, and"
@@ -129,7 +130,7 @@ final class ConfigurationMistakesTest {
               "TLS key/cert (--cert-file, --key-file) must be provided for client url"
                   + " https://127.0.0.1:1 with HTTPS scheme"),
           new Mistake(
-              "--cert-file=a.crt",
+              "--cert-file=a.crt --listen-metrics-urls=https://127.0.0.1:1",
               1,
               "KeyFile and CertFile must both be present[key: , cert: a.crt]; look at --key-file"
                   + " and --cert-file"),
@@ -138,7 +139,8 @@ final class ConfigurationMistakesTest {
               1,
               "min version (TLS1.3) is greater than max version (TLS1.2)"),
           new Mistake(
-              "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b",
+              "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b --peer-cert-file=c"
+                  + " --peer-key-file=k",
               1,
               "AllowedCNs and AllowedHostnames are mutually exclusive (cns=[a], hostnames=[b])"),
           new Mistake("--cipher-suites=X", 1, "unexpected TLS cipher suite \"X\""),

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.config;
+
+import io.cairn.distribution.config.ServerConfig.Compaction;
+import io.cairn.environment.GoDuration;
+import java.util.concurrent.TimeUnit;
+
+/** Resolves the options for automatic compaction. */
+final class CompactionOptions {
+  private static final String RETENTION = "auto-compaction-retention";
+
+  /** The server checks ten times in that period whether there is something to compact. */
+  private static final long RETENTION_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final Configuration values;
+
+  CompactionOptions(Configuration values) {
+    this.values = values;
+  }
+
+  /**
+   * When history is compacted.
+   *
+   * @throws ConfigException naming the option that is wrong
+   */
+  Compaction resolve() {
+    String mode = values.text("auto-compaction-mode");
+    return switch (mode) {
+      case "periodic" -> {
+        long nanos = retention(TimeUnit.HOURS.toNanos(1));
+        yield nanos == 0
+            ? new Compaction.Off()
+            : new Compaction.Periodic(Math.max(RETENTION_NANOS_MIN, nanos));
+      }
+      case "revision" -> {
+        long revisions = retention(1);
+        if (revisions > 0 && !isNumber()) {
+          values.warn(
+              "--auto-compaction-mode=revision takes a duration for its number of nanoseconds, and"
+                  + " keeps %d revisions; give a number, or use the mode 'periodic'"
+                      .formatted(revisions),
+              RETENTION,
+              values.text(RETENTION));
+        }
+        yield revisions == 0 ? new Compaction.Off() : new Compaction.Revisions(revisions);
+      }
+      case "" -> throw ConfigException.invalid("undefined auto-compaction-mode");
+      default -> throw ConfigException.invalid("unknown auto-compaction-mode \"" + mode + "\"");
+    };
+  }
+
+  private boolean isNumber() {
+    return values.text(RETENTION).matches("[+-]?[0-9]+");
+  }
+
+  /** A plain number times {@code unit}, or the nanoseconds of a duration; 0 if it is empty. */
+  private long retention(long unit) {
+    String text = values.text(RETENTION);
+    if (text.isEmpty()) {
+      return 0;
+    }
+    try {
+      long value =
+          isNumber() ? Math.multiplyExact(Long.parseLong(text), unit) : GoDuration.parse(text);
+      if (value < 0) {
+        throw new IllegalArgumentException("it must not be negative: " + text);
+      }
+      return value;
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw ConfigException.invalid(
+          "error parsing CompactionRetention: --" + RETENTION + ": " + e.getMessage());
+    }
+  }
+}

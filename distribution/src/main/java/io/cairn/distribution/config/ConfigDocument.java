@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.config;
+
+import io.cairn.distribution.config.Configuration.Notice;
+import io.cairn.environment.FileFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.constructor.StandardConstructor;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/**
+ * Parses a configuration file as leniently as etcd does, because scripts append to such files. The
+ * last of equal keys counts, and only the first YAML document is read. Both cause a warning.
+ */
+final class ConfigDocument {
+  private static final long BYTES_MAX = 1 << 20;
+
+  private static final LoadSettings SETTINGS =
+      LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true).build();
+
+  private ConfigDocument() {}
+
+  /**
+   * The content of the file as maps, lists and scalars.
+   *
+   * @throws ConfigException if it cannot be read or parsed
+   */
+  static Object load(Path path, List<Notice> notices) {
+    try {
+      if (Files.size(path) > BYTES_MAX) {
+        throw ConfigException.invalid(
+            "the configuration file '" + path + "' is larger than " + BYTES_MAX + " bytes");
+      }
+      String text = ConfigText.withoutTabs(ConfigText.decode(Files.readAllBytes(path), path));
+      Iterator<Node> documents = new Compose(SETTINGS).composeAllFromString(text).iterator();
+      if (!documents.hasNext()) {
+        return Map.of();
+      }
+      Node first = documents.next();
+      warnOfRepeatedKeys(first, "", notices);
+      if (hasMore(documents)) {
+        notices.add(
+            new Notice(
+                true,
+                "only the first YAML document of the configuration file is read; the rest has no"
+                    + " effect",
+                "path",
+                path.toString()));
+      }
+      Object content =
+          new StandardConstructor(SETTINGS).constructSingleDocument(Optional.of(first));
+      return content == null ? Map.of() : content;
+    } catch (NoSuchFileException e) {
+      throw ConfigException.invalid("there is no configuration file '" + path + "'");
+    } catch (IOException e) {
+      throw ConfigException.invalid(
+          "cannot read the configuration file '" + path + "': " + FileFailure.describe(e));
+    } catch (YamlEngineException e) {
+      throw ConfigException.invalid(
+          "the configuration file '"
+              + path
+              + "' is not valid YAML: "
+              + String.valueOf(e.getMessage()).replace('\n', ' '));
+    }
+  }
+
+  /** Whether anything but empty documents follows, valid or not. */
+  private static boolean hasMore(Iterator<Node> documents) {
+    try {
+      while (documents.hasNext()) {
+        if (!(documents.next() instanceof ScalarNode scalar && scalar.getValue().isEmpty())) {
+          return true;
+        }
+      }
+      return false;
+    } catch (YamlEngineException e) {
+      return true;
+    }
+  }
+
+  /** Checks the top level, where {@code section} is empty, and the sections below it. */
+  private static void warnOfRepeatedKeys(Node node, String section, List<Notice> notices) {
+    if (!(node instanceof MappingNode mapping)) {
+      return;
+    }
+    Set<String> seen = new HashSet<>();
+    for (NodeTuple entry : mapping.getValue()) {
+      if (entry.getKeyNode() instanceof ScalarNode key) {
+        String name = key.getValue().toLowerCase(Locale.ROOT);
+        if (!seen.add(name)) {
+          notices.add(
+              new Notice(
+                  true,
+                  "key is repeated in the configuration file; only its last value is used",
+                  "key",
+                  section + name));
+        }
+        if (section.isEmpty()) {
+          warnOfRepeatedKeys(entry.getValueNode(), name + ".", notices);
+        }
+      }
+    }
+  }
+}
