@@ -2,7 +2,6 @@
 package io.cairn.conformancetests;
 
 import io.cairn.conformancetests.report.CannotRunException;
-import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 
 /**
@@ -44,7 +42,7 @@ final class CommittingProcess {
     int barriersLeft = Integer.parseInt(arguments[5]);
     SplittableRandom random = new SplittableRandom();
     try (StorageEngine engine =
-            backend(arguments[0], List.of(arguments).subList(6, arguments.length))
+            ChildJvm.backend(arguments[0], List.of(arguments).subList(6, arguments.length))
                 .open(
                     new StorageOptions(
                         directory, CrashBatches.TABLES, MEMORY_BYTES_MAX, Path.of(arguments[2])));
@@ -74,16 +72,5 @@ final class CommittingProcess {
     if (parent.isPresent()) {
       var _ = parent.get().onExit().thenRun(() -> Runtime.getRuntime().halt(1));
     }
-  }
-
-  private static StorageBackend backend(String name, List<String> jars) throws CannotRunException {
-    if (!jars.isEmpty()) {
-      return StorageJars.open(jars).backend(name);
-    }
-    return ServiceLoader.load(StorageBackend.class).stream()
-        .map(ServiceLoader.Provider::get)
-        .filter(backend -> backend.descriptor().name().equals(name))
-        .findAny()
-        .orElseThrow(() -> new IllegalArgumentException("no storage backend '" + name + "'"));
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.cairn.conformancetests.report.Level;
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.Mutation;
@@ -316,6 +317,11 @@ public abstract class StorageConformance extends StorageContentRules {
     }
 
     @Test
+    void reclaimingDoesNotBlockCommitsOrReads() throws Exception {
+      new ReclaimProbe(open()).requireThatWorkContinues();
+    }
+
+    @Test
     void reclaimingGoesOnBesideCommitsAndViews() throws Exception {
       StorageEngine engine = open();
       for (int i = 0; i < 2000; i++) {
@@ -479,7 +485,7 @@ public abstract class StorageConformance extends StorageContentRules {
       if (durable(reporter)) {
         assertThatThrownBy(() -> open(directory(), List.of(ANY, ASCENDING)))
             .isInstanceOf(StorageException.Damaged.class)
-            .hasMessageContaining("'other'");
+            .hasMessageContaining(OTHER.name());
         assertThatCode(() -> open()).as("it can be opened in full").doesNotThrowAnyException();
       } else {
         assertThatCode(() -> open(directory(), List.of(ANY, ASCENDING))).doesNotThrowAnyException();
@@ -492,7 +498,7 @@ public abstract class StorageConformance extends StorageContentRules {
   @DisplayName("S13 an engine without the capability durable starts empty at every open")
   class Durability {
     @Test
-    void nothingIsLeftBehindUnlessDurabilityIsOffered(TestReporter reporter) throws IOException {
+    void nothingIsLeftBehindUnlessDurabilityIsOffered(TestReporter reporter) {
       StorageEngine engine = open();
       commit(engine, put(ANY, "a", "1"));
       commit(engine, put(ANY, "b", "2"));
@@ -500,12 +506,11 @@ public abstract class StorageConformance extends StorageContentRules {
       assertThat(content(engine, ANY)).hasSize(2);
       close(engine);
 
-      try (Stream<Path> files = Files.list(directory())) {
-        assertThat(files.findAny().isPresent())
-            .as("has files of its own")
-            .isEqualTo(durable(reporter));
-      }
-      if (!durable(reporter)) {
+      if (descriptor().offers(StorageBackend.DURABLE)) {
+        Remark.NOT_APPLICABLE.publish(reporter, "the backend is durable");
+        assertThat(directory()).as("the directory of a durable engine").isNotEmptyDirectory();
+      } else {
+        assertThat(directory()).isEmptyDirectory();
         assertThat(content(open(), ANY)).isEmpty();
       }
     }

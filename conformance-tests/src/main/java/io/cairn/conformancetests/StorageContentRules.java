@@ -248,7 +248,9 @@ abstract class StorageContentRules extends StorageSuite {
           put(ANY, "c", "1"),
           delete(ANY, "c"));
 
-      assertThat(content(engine, ANY)).containsExactly(entry("b", "2"));
+      assertThat(content(engine, ANY))
+          .as("the result of one batch, whose mutations apply in order")
+          .containsExactly(entry("b", "2"));
     }
 
     @Test
@@ -284,8 +286,12 @@ abstract class StorageContentRules extends StorageSuite {
           try (StorageView view = engine.view()) {
             List<String> values = new ArrayList<>(content(view, ANY).values());
             values.addAll(content(view, OTHER).values());
-            assertThat(values.stream().distinct().count()).isLessThanOrEqualTo(1);
-            assertThat(values.size()).isIn(0, 100);
+            assertThat(values.stream().distinct().count())
+                .as("batches in a view that was taken during a commit; publish all tables at once")
+                .isLessThanOrEqualTo(1);
+            assertThat(values.size())
+                .as("keys in a view that was taken during a commit")
+                .isIn(0, 100);
           }
         }
       } finally {
@@ -307,7 +313,11 @@ abstract class StorageContentRules extends StorageSuite {
       close(engine);
 
       if (durable(reporter)) {
-        assertThat(content(open(), ANY)).isEmpty();
+        assertThat(content(open(), ANY))
+            .as(
+                "the content after a failed commit and a reopen; close must not store the failed"
+                    + " batch")
+            .isEmpty();
       }
     }
   }

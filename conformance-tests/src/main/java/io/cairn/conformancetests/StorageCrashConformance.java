@@ -8,11 +8,9 @@ import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -117,23 +115,9 @@ public abstract class StorageCrashConformance extends StorageSuite {
   }
 
   private Process start(Path report, long seed, int barriers) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // The options with which a backend can load its library in this process.
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.matches("--(enable-native|add-opens|sun-misc).*"))
-        .forEach(command::add);
-    if (!jars().isEmpty()) {
-      // The manifest of the kit's jar says so for this process, but counts with -jar alone.
-      command.add("--enable-native-access=ALL-UNNAMED");
-    }
+    List<String> command = ChildJvm.command(CommittingProcess.class);
     command.addAll(
         List.of(
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            CommittingProcess.class.getName(),
             descriptor().name(),
             directory().toString(),
             NativeLibraries.directory().toString(),

@@ -2,23 +2,18 @@
 package io.cairn.conformancetests;
 
 import io.cairn.conformancetests.report.CannotRunException;
+import io.cairn.conformancetests.report.SubjectJars;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
-import java.io.IOException;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
-import java.util.jar.JarFile;
 
 /**
  * The backends in some jars, loaded as the server loads drop-in jars: they see the JDK, the SPI and
@@ -36,47 +31,19 @@ public final class StorageJars {
   }
 
   /**
-   * Searches jars and folders of jars.
+   * Searches jars, and directories of jars or classes.
    *
    * @throws CannotRunException if one cannot be read, or has a backend that cannot be examined
    */
   public static StorageJars open(List<String> places) throws CannotRunException {
-    List<Path> jars = new ArrayList<>();
-    for (String place : places) {
-      jars.addAll(jarsAt(Path.of(place).toAbsolutePath().normalize()));
-    }
-    StorageJars opened = new StorageJars(List.copyOf(jars));
+    StorageJars opened = new StorageJars(SubjectJars.of(places).paths());
     opened.discover();
     return opened;
   }
 
-  private static List<Path> jarsAt(Path place) throws CannotRunException {
-    if (!Files.isReadable(place)) {
-      throw new CannotRunException("cannot read '" + place + "'");
-    }
-    if (!Files.isDirectory(place)) {
-      try (JarFile opened = new JarFile(place.toFile())) {
-        return List.of(Path.of(opened.getName()));
-      } catch (IOException e) {
-        throw new CannotRunException("'" + place + "' is no jar: " + e.getMessage(), e);
-      }
-    }
-    List<Path> jars = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(place, "*.jar")) {
-      files.forEach(jars::add);
-    } catch (IOException e) {
-      throw new CannotRunException("cannot read the folder '" + place + "': " + e, e);
-    }
-    if (jars.isEmpty()) {
-      throw new CannotRunException("the folder '" + place + "' has no jars");
-    }
-    jars.sort(null);
-    return jars;
-  }
-
   private void discover() throws CannotRunException {
     // Stays open until the process ends, because engines keep loading classes from it.
-    PluginClasses classes = new PluginClasses(urls());
+    PluginClasses classes = new PluginClasses(new SubjectJars(jars).urls());
     try {
       for (ServiceLoader.Provider<StorageBackend> provider :
           ServiceLoader.load(StorageBackend.class, classes).stream().toList()) {
@@ -93,18 +60,6 @@ public final class StorageJars {
           "no storage backend in %s: none has the file 'META-INF/services/%s'"
               .formatted(jars, StorageBackend.class.getName()));
     }
-  }
-
-  private URL[] urls() throws CannotRunException {
-    URL[] urls = new URL[jars.size()];
-    for (int i = 0; i < urls.length; i++) {
-      try {
-        urls[i] = jars.get(i).toUri().toURL();
-      } catch (MalformedURLException e) {
-        throw new CannotRunException("cannot read '" + jars.get(i) + "'", e);
-      }
-    }
-    return urls;
   }
 
   /** Refuses the plugins that the server refuses. */

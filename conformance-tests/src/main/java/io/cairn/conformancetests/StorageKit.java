@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import com.google.common.base.Throwables;
 import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.KitCommand;
 import io.cairn.conformancetests.report.Options;
 import io.cairn.conformancetests.report.Report;
+import io.cairn.conformancetests.report.SubjectJars;
+import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Optional;
 
 /** Examines a storage backend in a jar; its author writes no code for that. */
 public final class StorageKit implements KitCommand {
@@ -31,8 +35,9 @@ public final class StorageKit implements KitCommand {
   @Override
   public List<String> optionLines() {
     return List.of(
-        "--jar PATH      the backend's jar, or a folder of jars; again for each library it needs",
-        "--backend NAME  which backend, if the jars hold several");
+        SubjectJars.OPTION_LINE,
+        "--backend NAME   which backend, if the jars hold several",
+        "--power-cuts N   how many power cuts to simulate (50; 300 at level full); needs strace");
   }
 
   @Override
@@ -43,22 +48,53 @@ public final class StorageKit implements KitCommand {
     }
     StorageJars jars = StorageJars.open(places);
     String backend = jars.choose(options.find("--backend"));
-    String names =
-        jars.jars().stream()
-            .map(Path::getFileName)
-            .map(String::valueOf)
-            .collect(Collectors.joining(", "));
-    progress.println("examining the backend '" + backend + "' of " + names);
-    List<Class<?>> suites = new ArrayList<>();
-    suites.add(GivenStorageConformance.class);
-    if (jars.backend(backend).descriptor().offers(StorageBackend.DURABLE)) {
+    int images = images(options);
+    SubjectJars examined = new SubjectJars(jars.jars());
+    Map<String, String> checksums = examined.checksums();
+    requireLibraries(jars.backend(backend));
+    progress.println("examining the backend '" + backend + "'");
+    PluginDescriptor descriptor = jars.backend(backend).descriptor();
+    List<Class<?>> suites = new ArrayList<>(List.of(GivenStorageConformance.class));
+    if (descriptor.offers(StorageBackend.DURABLE)) {
       suites.add(GivenStorageCrashConformance.class);
+      suites.add(GivenStoragePowerCutConformance.class);
     }
     return new Examination(StorageRules.CATALOGUE, "backend '" + backend + "'")
         .given(StorageFixture.class, () -> jars.backend(backend))
         .given(StorageJars.class, jars)
-        .parameter("jars", names)
+        .given(Integer.class, images)
+        .capabilities(descriptor.capabilities())
         .telling(progress::println)
-        .run(suites);
+        .tellingSteps(progress::println)
+        .run(suites)
+        .withParameters(checksums);
+  }
+
+  private static int images(Options options) throws CannotRunException {
+    Optional<String> asked = options.find("--power-cuts");
+    if (asked.isPresent() && !asked.get().matches("[0-9]{1,6}")) {
+      throw new CannotRunException(
+          "option '--power-cuts' is a number from 0 to 999999, not '" + asked.get() + "'");
+    }
+    return asked.map(Integer::valueOf).orElseGet(StoragePowerCutConformance::defaultImages);
+  }
+
+  /** A library that is missing on the command line is not a fault of the backend. */
+  private static void requireLibraries(StorageBackend backend) throws CannotRunException {
+    Path directory = TemporaryFolders.create("cairn-probe-");
+    try {
+      backend.open(StorageSuite.options(directory, StorageSuite.TABLES)).close();
+    } catch (RuntimeException | LinkageError e) {
+      // The rules report every other failure.
+      for (Throwable cause : Throwables.getCausalChain(e)) {
+        if (cause instanceof ClassNotFoundException) {
+          throw new CannotRunException(
+              "the backend needs the class '"
+                  + cause.getMessage()
+                  + "'; add its library with '--jar'",
+              e);
+        }
+      }
+    }
   }
 }

@@ -52,18 +52,17 @@ final class StorageRules {
                           + " opened"),
               Rule.must(S3, "a commit applies its mutations in order, all or none")
                   .withMistake(
-                      "mutations are grouped by table or kind, or some are visible before all are"
-                          + " applied"),
+                      "a batch that failed was not"
+                          + " rolled back, a view was taken while a batch was partly applied, or"
+                          + " mutations were reordered"),
               Rule.must(
                       S4,
                       "after a crash the engine opens at a prefix of the commits that contains"
                           + " everything before the last barrier")
-                  .withUntested(
-                      "power cuts: killing a process does not lose the data in the operating"
-                          + " system's cache; a backend's own tests must show that it syncs in the"
-                          + " right order")
+                  .withUntested("disks that acknowledge a sync before they have written")
                   .withMistake(
-                      "the barrier returns before the file is synced, or a crash can separate the"
+                      "the barrier returns before the file is synced, the directory is not synced"
+                          + " after a file was created or renamed, or a crash can separate the"
                           + " writes of one commit"),
               Rule.must(S5, "a cursor visits the keys of its range once each, in order or reverse")
                   .withMistake(
@@ -93,9 +92,7 @@ final class StorageRules {
                       S10,
                       "space freed by deletions is reused, and reclaiming does not block other"
                           + " work")
-                  .withUntested(
-                      "how long other work waits while space is reclaimed, only that it need not"
-                          + " wait for the end")
+                  .withUntested("a reclaim that blocks for less than 20 ms on 16 MiB of data")
                   .withMistake(
                       "the space of deleted records is not used again, or reclaim holds the lock of"
                           + " the commits"),

@@ -3,6 +3,7 @@ package io.cairn.conformancetests;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.Cursor;
@@ -75,7 +76,7 @@ abstract class StorageSuite {
   final boolean durable(TestReporter reporter) {
     boolean offered = descriptor().offers(StorageBackend.DURABLE);
     if (!offered) {
-      reporter.publishEntry("declined", StorageBackend.DURABLE);
+      Remark.DECLINED.publish(reporter, StorageBackend.DURABLE);
     }
     return offered;
   }
@@ -103,7 +104,7 @@ abstract class StorageSuite {
     }
   }
 
-  final StorageOptions options(Path directory, List<Table> tables) {
+  static StorageOptions options(Path directory, List<Table> tables) {
     return new StorageOptions(directory, tables, MEMORY_BYTES_MAX, NativeLibraries.directory());
   }
 

@@ -26,6 +26,8 @@ enum Flaw {
   S4_A_BARRIER_MISSES_THE_LAST_COMMIT,
   S4_A_BARRIER_RETURNS_BEFORE_IT_WRITES,
   S4_DELETIONS_DO_NOT_SURVIVE,
+  /** Only a power cut shows this flaw. */
+  S4_THE_DIRECTORY_IS_NOT_SYNCED,
   S4_TABLES_SURVIVE_APART,
   S5_THE_END_IS_VISITED,
   S5_REVERSE_SKIPS_THE_START,
@@ -48,6 +50,7 @@ enum Flaw {
   S9_IN_USE_IS_DAMAGE,
   S10_NOTHING_IS_EVER_FREED,
   S10_RECLAIMING_LOSES_ENTRIES,
+  S10_RECLAIMING_BLOCKS_COMMITS,
   S10_SIZE_IS_UNKNOWN,
   S11_THE_SECOND_CLOSE_THROWS,
   S11_CLOSE_DOES_NOT_WAIT,
@@ -69,6 +72,7 @@ enum Flaw {
 
   /** The flaws that this run tries. */
   static Stream<Flaw> ofThisRun() {
-    return PlantedFlaws.ofThisRun(Flaw.class, TRIED_IN_A_BUILD);
+    return PlantedFlaws.ofThisRun(Flaw.class, TRIED_IN_A_BUILD)
+        .filter(flaw -> flaw != S4_THE_DIRECTORY_IS_NOT_SYNCED);
   }
 }

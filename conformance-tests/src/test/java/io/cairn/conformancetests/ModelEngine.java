@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +143,13 @@ final class ModelEngine implements StorageEngine {
   @Override
   public synchronized void reclaim() {
     requireUsable();
+    if (has(Flaw.S10_RECLAIMING_BLOCKS_COMMITS)) {
+      // Stands for a rewrite of all data at 20 MB/s, under the lock of the commits.
+      long end = System.nanoTime() + size().inUseBytes() * 50;
+      while (System.nanoTime() < end) {
+        LockSupport.parkNanos(end - System.nanoTime());
+      }
+    }
     if (has(Flaw.S10_RECLAIMING_LOSES_ENTRIES)) {
       Map<Table, NavigableMap<Bytes, Bytes>> next = new LinkedHashMap<>(published);
       next.replaceAll((table, entries) -> copy(entries));

@@ -75,7 +75,7 @@ final class ModelFile implements AutoCloseable {
                 () -> {
                   if (!lenient && flaw != Flaw.S12_TABLES_NOT_ASKED_FOR_ARE_DROPPED) {
                     throw new StorageException.Damaged(
-                        "'" + file + "' has the table '" + name + "', which is not asked for");
+                        "'" + file + "' has the table [" + name + "], which is not asked for");
                   }
                 });
       }
@@ -115,6 +115,11 @@ final class ModelFile implements AutoCloseable {
         channel.force(true);
       }
       Files.move(fresh, directory.resolve("state"), StandardCopyOption.ATOMIC_MOVE);
+      if (flaw != Flaw.S4_THE_DIRECTORY_IS_NOT_SYNCED) {
+        try (FileChannel names = FileChannel.open(directory)) {
+          names.force(true);
+        }
+      }
     } catch (IOException e) {
       throw new StorageException.Failed("cannot write to '" + directory + "'", e);
     }

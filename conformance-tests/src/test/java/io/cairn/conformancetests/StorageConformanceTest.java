@@ -55,7 +55,10 @@ final class StorageConformanceTest {
 
     assertThat(report.resultsWith(Outcome.PASSED))
         .as(report::toText)
-        .hasSize(report.results().size());
+        .hasSize(report.results().size() - 1);
+    assertThat(report.resultsWith(Outcome.NOT_APPLICABLE))
+        .extracting(result -> result.rule().id())
+        .containsExactly(StorageRules.S13);
     assertThat(report.conformant()).isTrue();
   }
 

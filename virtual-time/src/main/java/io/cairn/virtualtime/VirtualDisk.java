@@ -220,7 +220,7 @@ public final class VirtualDisk implements Disk {
 
   @Override
   public synchronized List<String> list(String directory) {
-    String prefix = directory + "/";
+    String prefix = prefixOf(directory);
     return names.keySet().stream()
         .filter(name -> name.startsWith(prefix))
         .map(name -> name.substring(prefix.length()).split("/", 2)[0])
@@ -249,7 +249,13 @@ public final class VirtualDisk implements Disk {
   }
 
   private static boolean isIn(String directory, String name) {
-    return name.lastIndexOf('/') == directory.length() && name.startsWith(directory);
+    String prefix = prefixOf(directory);
+    return name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0;
+  }
+
+  /** The root directory has the empty path. */
+  private static String prefixOf(String directory) {
+    return directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
   }
 
   private void requireSyncs() throws IOException {

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.auth.Access;
@@ -25,6 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -37,8 +39,6 @@ public abstract class AccessConformance {
   @RegisterExtension
   static final RuleExplainer EXPLAINER = new RuleExplainer(AccessRules.CATALOGUE);
 
-  private static final String PASSWORD = "correct horse";
-
   /** For the suites of implementations. */
   protected AccessConformance() {}
 
@@ -46,7 +46,7 @@ public abstract class AccessConformance {
   protected abstract AccessFixture fixture();
 
   private ExaminedAccess begin() {
-    return new ExaminedAccess(fixture()).begin(PASSWORD);
+    return new ExaminedAccess(fixture()).begin();
   }
 
   private static KeyRange range(String from, String to) {
@@ -177,8 +177,8 @@ public abstract class AccessConformance {
     void wrongPasswordsAndUnknownUsersLookAlike() {
       ExaminedAccess access = begin();
 
-      assertThat(refusalOfLogin(access, "ann", "wrong"))
-          .isEqualTo(refusalOfLogin(access, "absent", PASSWORD))
+      assertThat(refusalOfLogin(access, access.credentials.user(), "wrong"))
+          .isEqualTo(refusalOfLogin(access, "absent", access.credentials.password()))
           .isEqualTo(new Reason.AuthenticationFailed());
     }
 
@@ -248,22 +248,28 @@ public abstract class AccessConformance {
                   .pair
                   .authenticator()
                   .login(
-                      Caller.LOCAL, new AuthRequest.Authenticate("ann", PASSWORD), access.view()));
+                      Caller.LOCAL,
+                      new AuthRequest.Authenticate(
+                          access.credentials.user(), access.credentials.password()),
+                      access.view()));
 
       if (login instanceof Login.Command(String secret, AuthRequest.Authenticate command)) {
-        assertThat(command.password()).isNotEqualTo(PASSWORD).doesNotContain(secret);
+        assertThat(command.password())
+            .isNotEqualTo(access.credentials.password())
+            .doesNotContain(secret);
         assertThat(secret).doesNotContain(command.password()).isNotBlank();
       }
-      assertThat(access.stores(PASSWORD)).isFalse();
+      assertThat(access.stores(access.credentials.password())).isFalse();
     }
 
     @Test
     void tokenIsNotStored() {
       ExaminedAccess access = begin();
 
-      String token = access.login("ann", PASSWORD);
+      String token = access.login();
 
-      assertThat(access.identify(token)).isEqualTo(new Identity("ann", access.view().revision()));
+      assertThat(access.identify(token))
+          .isEqualTo(new Identity(access.credentials.user(), access.view().revision()));
       assertThat(access.stores(token)).isFalse();
     }
   }
@@ -274,30 +280,36 @@ public abstract class AccessConformance {
   class TokensEnd {
     /** A token that the authenticator may have remembered. */
     private String used(ExaminedAccess access, String token) {
-      assertThat(access.identify(token).user()).isEqualTo("ann");
+      assertThat(access.identify(token).user()).isEqualTo(access.credentials.user());
       return token;
     }
 
     @Test
     void withTheUser() {
       ExaminedAccess access = begin();
-      String token = used(access, access.login("ann", PASSWORD));
+      String token = used(access, access.login());
 
-      access.apply(new AuthRequest.UserDelete("ann"));
+      access.apply(new AuthRequest.UserDelete(access.credentials.user()));
       assertThat(access.isInvalid(token)).isTrue();
 
-      String hash = ExaminedAccess.done(access.pair.authenticator().hash(Caller.LOCAL, PASSWORD));
-      access.apply(new AuthRequest.UserAdd("ann", hash, false));
+      String hash =
+          ExaminedAccess.done(
+              access.pair.authenticator().hash(Caller.LOCAL, access.credentials.password()));
+      access.apply(new AuthRequest.UserAdd(access.credentials.user(), hash, false));
       assertThat(access.isInvalid(token)).as("another user of the same name").isTrue();
     }
 
     @Test
-    void withThePassword() {
+    void withThePassword(TestReporter reporter) {
+      if (fixture().credentials().isPresent()) {
+        Remark.NOT_TRIED.publish(reporter, "a change of the fixture's password");
+        return;
+      }
       ExaminedAccess access = begin();
-      String token = used(access, access.login("ann", PASSWORD));
+      String token = used(access, access.login());
 
       String hash = ExaminedAccess.done(access.pair.authenticator().hash(Caller.LOCAL, "another"));
-      access.apply(new AuthRequest.UserChangePassword("ann", hash));
+      access.apply(new AuthRequest.UserChangePassword(access.credentials.user(), hash));
 
       assertThat(access.isInvalid(token)).isTrue();
     }
@@ -305,12 +317,17 @@ public abstract class AccessConformance {
     @Test
     void whenAccessControlIsTurnedOff() {
       ExaminedAccess access = begin();
-      String token = used(access, access.login("ann", PASSWORD));
+      String token = used(access, access.login());
+
+      String unused = access.login();
 
       access.apply(new AuthRequest.Disable());
       access.apply(new AuthRequest.Enable());
 
-      assertThat(access.isInvalid(token)).isTrue();
+      assertThat(access.isInvalid(token))
+          .as("a token from before 'auth disable' is refused")
+          .isTrue();
+      assertThat(access.isInvalid(unused)).as("a token that was never used is refused").isTrue();
     }
   }
 

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.auth;
 
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.LoginAuthenticator;
+import java.util.Optional;
 
 /** Provides the access control to test. */
 @FunctionalInterface
@@ -14,6 +15,29 @@ public interface AccessFixture {
    */
   record Pair(AccessControl access, LoginAuthenticator authenticator) {}
 
+  /**
+   * A login that the authenticator verifies against a source of its own, such as a file.
+   *
+   * @param user any name but {@code root}
+   */
+  record Credentials(String user, String password) {
+    /** Refuses the user that the kit cannot delete. */
+    public Credentials {
+      if (user.equals("root")) {
+        throw new IllegalArgumentException("the kit deletes this user, so it cannot be 'root'");
+      }
+    }
+  }
+
   /** A new pair, which shares nothing with others. */
   Pair open();
+
+  /**
+   * The credentials with which the kit logs in. The kit creates their user with another password,
+   * so that only the authenticator's own source can accept them. By default the kit logs in with a
+   * password that it has stored.
+   */
+  default Optional<Credentials> credentials() {
+    return Optional.empty();
+  }
 }

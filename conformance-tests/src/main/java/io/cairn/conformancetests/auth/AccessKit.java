@@ -32,10 +32,14 @@ public final class AccessKit implements KitCommand {
   @Override
   public Report run(Options options, PrintStream progress) throws CannotRunException {
     String name = options.require("--fixture");
-    AccessFixture fixture = FixtureJars.load(options, AccessFixture.class);
-    progress.println("examining the access control of '" + name + "'");
-    return new AccessExamination("access control of '" + name + "'", fixture)
-        .telling(progress::println)
-        .run();
+    String subject = "access control of '" + name + "'";
+    return FixtureJars.examine(
+        options,
+        AccessFixture.class,
+        AccessFixture::open,
+        fixture -> {
+          progress.println("examining the " + subject);
+          return new AccessExamination(subject, fixture).telling(progress::println).run();
+        });
   }
 }

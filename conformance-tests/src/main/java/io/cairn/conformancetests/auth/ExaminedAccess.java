@@ -27,13 +27,17 @@ import org.jspecify.annotations.Nullable;
 /** Access control as a member uses it: commands are applied in order, and rows are stored. */
 final class ExaminedAccess {
   private static final long SECONDS_MAX = 60;
+  private static final String STORED_PASSWORD = "the stored password";
 
   final AccessFixture.Pair pair;
   final StoredRows rows = new StoredRows();
+  final AccessFixture.Credentials credentials;
   private long index;
 
   ExaminedAccess(AccessFixture fixture) {
     this.pair = fixture.open();
+    this.credentials =
+        fixture.credentials().orElse(new AccessFixture.Credentials("ann", STORED_PASSWORD));
     pair.access().load(rows);
   }
 
@@ -62,13 +66,16 @@ final class ExaminedAccess {
   }
 
   /** Creates user root as administrator and user ann with role r, and turns access control on. */
-  ExaminedAccess begin(String password) {
-    String hash = done(pair.authenticator().hash(Caller.LOCAL, password));
+  ExaminedAccess begin() {
+    String hash = done(pair.authenticator().hash(Caller.LOCAL, STORED_PASSWORD));
     apply(new AuthRequest.UserAdd("root", hash, false));
     apply(new AuthRequest.UserGrantRole("root", "root"));
     apply(new AuthRequest.UserAdd("ann", hash, false));
     apply(new AuthRequest.RoleAdd("r"));
     apply(new AuthRequest.UserGrantRole("ann", "r"));
+    if (!credentials.user().equals("ann")) {
+      apply(new AuthRequest.UserAdd(credentials.user(), hash, false));
+    }
     apply(new AuthRequest.Enable());
     return this;
   }
@@ -91,6 +98,11 @@ final class ExaminedAccess {
   boolean may(String user, Access wanted) {
     AccessDirectory view = view();
     return view.check(new Identity(user, view.revision()), wanted) == null;
+  }
+
+  /** Logs in with the credentials of the fixture and returns the token. */
+  String login() {
+    return login(credentials.user(), credentials.password());
   }
 
   /** Logs in and returns the token. */

@@ -9,6 +9,7 @@ import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Members 1 to n of a new cluster, in a virtual world of their own. */
 final class Cluster {
@@ -29,6 +30,10 @@ final class Cluster {
   private int commands;
 
   Cluster(ConsensusFixture fixture, long seed, int size) {
+    this(fixture, seed, size, Member::start);
+  }
+
+  private Cluster(ConsensusFixture fixture, long seed, int size, Consumer<Member> begin) {
     this.fixture = fixture;
     this.world = new VirtualTime(seed);
     this.network = new VirtualNetwork(world);
@@ -39,7 +44,12 @@ final class Cluster {
     for (long id = 1; id <= size; id++) {
       members.add(new Member(this, id, founders));
     }
-    members.forEach(Member::start);
+    members.forEach(begin);
+  }
+
+  /** Creates one engine without starting it, to show that the fixture works. */
+  static void createMember(ConsensusFixture fixture) {
+    var _ = new Cluster(fixture, 0, 1, Member::create);
   }
 
   ConsensusFixture fixture() {

@@ -32,10 +32,14 @@ public final class ConsensusKit implements KitCommand {
   @Override
   public Report run(Options options, PrintStream progress) throws CannotRunException {
     String name = options.require("--fixture");
-    ConsensusFixture fixture = FixtureJars.load(options, ConsensusFixture.class);
-    progress.println("examining the engine of '" + name + "'");
-    return new ConsensusExamination("engine of '" + name + "'", fixture)
-        .telling(progress::println)
-        .run();
+    String subject = "engine of '" + name + "'";
+    return FixtureJars.examine(
+        options,
+        ConsensusFixture.class,
+        Cluster::createMember,
+        fixture -> {
+          progress.println("examining the " + subject);
+          return new ConsensusExamination(subject, fixture).telling(progress::println).run();
+        });
   }
 }

@@ -91,6 +91,15 @@ final class Member {
   }
 
   void start() {
+    create();
+    Running process = require();
+    process.consensus.start(process.machine);
+    process.machine.started();
+    cluster.network().connectAll();
+  }
+
+  /** Creates the engine of a new process, and does not start it. */
+  void create() {
     boot++;
     VirtualTime world = cluster.world();
     VirtualTime.Life life = world.newLife();
@@ -103,9 +112,6 @@ final class Member {
                 new Surroundings(disk, life, world, world.newRng(), NO_LOG, this::fail, endpoint));
     RecordingMachine machine = new RecordingMachine(id, storage, cluster.ledger(), world);
     running = new Running(life, endpoint, consensus, machine);
-    consensus.start(machine);
-    machine.started();
-    cluster.network().connectAll();
   }
 
   private ConsensusOptions options() {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,15 @@ final class CrashImage {
 
   private final SplittableRandom random;
   private final long moment;
+  private final boolean endsAtGap;
 
   CrashImage(SplittableRandom random, long moment) {
+    this(random, moment, false);
+  }
+
+  /** With {@code endsAtGap}, a file ends where the first of its appended bytes is missing. */
+  CrashImage(SplittableRandom random, long moment, boolean endsAtGap) {
+    this.endsAtGap = endsAtGap;
     this.random = random;
     this.moment = moment;
   }
@@ -96,6 +104,7 @@ final class CrashImage {
       }
       if (change.durable <= moment) {
         contents.take(change);
+        contents.written.set(0, contents.size);
         continue;
       }
       switch (fate) {
@@ -120,13 +129,14 @@ final class CrashImage {
       }
       seen++;
     }
-    return contents.bytes();
+    return endsAtGap ? contents.bytesBeforeGap() : contents.bytes();
   }
 
   /** The bytes of a file while changes are made to it. */
   private static final class Contents {
     private byte[] bytes = new byte[1 << 16];
     private int size;
+    private final BitSet written = new BitSet();
 
     void take(Recording.Change change) {
       switch (change) {
@@ -137,6 +147,7 @@ final class CrashImage {
           if (to < size) {
             Arrays.fill(bytes, to, size, (byte) 0);
           }
+          written.set(Math.min(size, to), to);
           size = to;
         }
         case Recording.Naming _ -> throw new IllegalStateException("a file does not name itself");
@@ -166,6 +177,7 @@ final class CrashImage {
       int end = Math.toIntExact(at + to);
       grow(end);
       System.arraycopy(data, from, bytes, (int) at + from, to - from);
+      written.set((int) at + from, end);
       size = Math.max(size, end);
     }
 
@@ -173,6 +185,10 @@ final class CrashImage {
       if (to > bytes.length) {
         bytes = Arrays.copyOf(bytes, Math.max(to, 2 * bytes.length));
       }
+    }
+
+    byte[] bytesBeforeGap() {
+      return Arrays.copyOf(bytes, Math.min(size, written.nextClearBit(0)));
     }
 
     byte[] bytes() {

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.powercut;
 
+import io.cairn.conformancetests.ChildJvm;
 import io.cairn.conformancetests.NativeLibraries;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records one run of an engine and opens images of power failures during it.
  *
- * <p>Needs {@code strace} and the right to trace, and a backend that {@link ServiceLoader} finds.
+ * <p>Needs {@code strace} and the right to trace, and a backend that {@link
+ * java.util.ServiceLoader} finds.
  */
 public final class PowerCuts {
   private static final long RECORDING_SECONDS_MAX = 300;
@@ -47,6 +47,8 @@ public final class PowerCuts {
    * @param mappedFiles which files were left out of images or filled with garbage
    * @param recorded counts of the recording
    * @param failures what was wrong, a line per image
+   * @param refusedZeros the failures in which the engine reported damage only because an unsynced
+   *     append read as zeros
    */
   public record Report(
       int images,
@@ -55,21 +57,74 @@ public final class PowerCuts {
       int lossy,
       List<String> mappedFiles,
       Map<String, Long> recorded,
-      List<String> failures) {}
+      List<String> failures,
+      List<String> refusedZeros) {
+    /** A result in which no failure is a refusal of zeros. */
+    public Report(
+        int images,
+        int moments,
+        int contents,
+        int lossy,
+        List<String> mappedFiles,
+        Map<String, Long> recorded,
+        List<String> failures) {
+      this(images, moments, contents, lossy, mappedFiles, recorded, failures, List.of());
+    }
+
+    /** The result for people: a summary, then the first failures on a line each. */
+    @Override
+    public String toString() {
+      StringBuilder text =
+          new StringBuilder(
+              "%d of %d simulated power cuts failed; %d lost commits in flight"
+                  .formatted(failures.size(), images, lossy));
+      failures.stream().limit(FAILURES_KEPT).forEach(line -> text.append('\n').append(line));
+      if (!failures.isEmpty() && !mappedFiles.isEmpty()) {
+        text.append("\nwrites through memory maps are not recorded, so these files were lost: ")
+            .append(mappedFiles);
+      }
+      return text.toString();
+    }
+  }
+
+  /** The backend uses its files in a way that the recording cannot follow. */
+  public static final class UnsupportedAccess extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    UnsupportedAccess(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * What was found in one image.
+   *
+   * @param last the last commit that it holds; -1 if it did not open
+   * @param wrong the fault, or null
+   * @param refused whether the engine reported damage when it opened the image
+   */
+  private record Finding(long last, @Nullable String wrong, boolean refused) {}
 
   private final StorageBackend backend;
   private final Path scratch;
   private final long seed;
   private final int commits;
+  private final List<Path> jars;
 
   /**
    * Power cuts for {@code backend}.
    *
-   * @param scratch an empty folder; images that fail are left there
+   * @param scratch an empty folder; the first images that fail are left there as {@code wrong-N}
    * @param seed decides what is committed and which images are drawn of a recording, though not
    *     when threads of the engine run, so two recordings differ
    */
   public PowerCuts(StorageBackend backend, Path scratch, long seed, int commits) {
+    this(backend, List.of(), scratch, seed, commits);
+  }
+
+  /** Power cuts for a backend that is in {@code jars} instead of on the class path. */
+  public PowerCuts(StorageBackend backend, List<Path> jars, Path scratch, long seed, int commits) {
+    this.jars = List.copyOf(jars);
     this.backend = backend;
     this.scratch = scratch;
     this.seed = seed;
@@ -85,7 +140,11 @@ public final class PowerCuts {
     }
   }
 
-  /** Records once, and opens {@code images} images. */
+  /**
+   * Records once, and opens {@code images} images.
+   *
+   * @throws UnsupportedAccess if no images can be made for this backend
+   */
   public Report run(int images) throws IOException {
     Recording recording = record();
     List<Workload.Content> expected = new Workload(seed).contents(commits + 1);
@@ -93,6 +152,7 @@ public final class PowerCuts {
     Set<Long> moments = new TreeSet<>();
     Set<Long> contents = new TreeSet<>();
     List<String> failures = new ArrayList<>();
+    List<String> refusedZeros = new ArrayList<>();
     int lossy = 0;
     for (int i = 0; i < images; i++) {
       long moment = random.nextLong(recording.firstMoment(), recording.lastMoment() + 1);
@@ -100,32 +160,28 @@ public final class PowerCuts {
       long draw = random.nextLong();
       int covered = recording.coveredCommits(moment);
       int begun = recording.begunCommits(moment);
-      Path image = write(recording, moment, draw, "image-" + i);
-      Workload.Content found = null;
-      String wrong;
-      try {
-        found = open(image);
-        wrong = judge(found, expected, covered, begun);
-        if (wrong == null) {
-          wrong = goOn(image, found, expected);
-        }
-      } catch (StorageException | IllegalStateException e) {
-        wrong = e.toString();
-      }
-      if (found != null) {
+      Path image = write(recording, moment, draw, false, "image-" + i);
+      String files = describe(image);
+      Finding found = examine(image, expected, covered, begun);
+      if (found.last() >= 0) {
         contents.add(found.last());
         lossy += found.last() < begun ? 1 : 0;
       }
-      delete(image);
-      if (wrong != null) {
-        // A copy from before it was opened.
-        Path kept =
-            failures.size() < FAILURES_KEPT
-                ? write(recording, moment, draw, "wrong-" + i)
-                : Path.of("not kept");
-        failures.add(
-            "%s, at moment %d, with %d commits begun and %d covered by a barrier: %s"
-                .formatted(kept, moment, begun, covered, wrong));
+      if (found.wrong() == null) {
+        continue;
+      }
+      String failure =
+          "image %d, with %d commits begun and %d covered by a barrier: %s; files: %s"
+              .formatted(i, begun, covered, found.wrong(), files);
+      if (failures.size() < FAILURES_KEPT) {
+        var _ = write(recording, moment, draw, false, "wrong-" + i);
+      }
+      failures.add(failure);
+      if (found.refused()) {
+        Path withoutZeros = write(recording, moment, draw, true, "image-" + i);
+        if (examine(withoutZeros, expected, covered, begun).wrong() == null) {
+          refusedZeros.add(failure);
+        }
       }
     }
     return new Report(
@@ -135,13 +191,41 @@ public final class PowerCuts {
         lossy,
         recording.mappedFiles(),
         recording.figures(),
-        List.copyOf(failures));
+        List.copyOf(failures),
+        List.copyOf(refusedZeros));
   }
 
-  private Path write(Recording recording, long moment, long draw, String name) throws IOException {
+  /** Opens an image, continues to write to it, and deletes it. */
+  private Finding examine(Path image, List<Workload.Content> expected, int covered, int begun)
+      throws IOException {
+    long last = -1;
+    try {
+      Workload.Content found = open(image);
+      last = found.last();
+      String wrong = judge(found, expected, covered, begun);
+      return new Finding(last, wrong == null ? goOn(image, found, expected) : wrong, false);
+    } catch (RuntimeException e) {
+      return new Finding(last, e.toString(), last < 0 && e instanceof StorageException.Damaged);
+    } finally {
+      delete(image);
+    }
+  }
+
+  private Path write(Recording recording, long moment, long draw, boolean endsAtGap, String name)
+      throws IOException {
     Path folder = Files.createDirectory(scratch.resolve(name));
-    new CrashImage(new SplittableRandom(draw), moment).write(recording, folder);
+    new CrashImage(new SplittableRandom(draw), moment, endsAtGap).write(recording, folder);
     return folder;
+  }
+
+  private static String describe(Path image) throws IOException {
+    try (Stream<Path> files = Files.list(image)) {
+      return files
+          .sorted()
+          .map(file -> file.getFileName() + " (" + file.toFile().length() + " bytes)")
+          .toList()
+          .toString();
+    }
   }
 
   private static @Nullable String judge(
@@ -188,24 +272,16 @@ public final class PowerCuts {
     command.addAll(List.of("strace", "-f", "--seccomp-bpf", "-qq", "-xx", "-s", "33554432"));
     command.addAll(List.of("-e", "signal=none", "-e", "trace=" + CALLS));
     command.addAll(List.of("-o", record.toString()));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // The options with which a backend can load its library in this process.
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.matches("--(enable-native|add-opens|sun-misc).*"))
-        .forEach(command::add);
+    command.addAll(ChildJvm.command(RecordedProcess.class));
     command.addAll(
         List.of(
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            RecordedProcess.class.getName(),
             backend.descriptor().name(),
             directory.toString(),
             NativeLibraries.directory().toString(),
             marks.toString(),
             Long.toString(seed),
             Integer.toString(commits)));
+    jars.forEach(jar -> command.add(jar.toString()));
     if (run(command, output) != 0) {
       throw new IOException("the recorded process failed: " + Files.readString(output));
     }
@@ -237,15 +313,6 @@ public final class PowerCuts {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       var _ = process.destroyForcibly();
     }
-  }
-
-  static StorageBackend backend(String name, Iterable<StorageBackend> all) {
-    for (StorageBackend backend : all) {
-      if (backend.descriptor().name().equals(name)) {
-        return backend;
-      }
-    }
-    throw new IllegalArgumentException("no storage backend '" + name + "'");
   }
 
   private static void delete(Path folder) throws IOException {

@@ -3,6 +3,8 @@ package io.cairn.conformancetests.powercut;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cairn.conformancetests.ChildJvm;
+import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
@@ -11,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ServiceLoader;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -27,8 +29,11 @@ final class RecordedProcess {
 
   private RecordedProcess() {}
 
-  /** Arguments: backend, directory, native directory, file for marks, seed, number of commits. */
-  public static void main(String[] arguments) throws IOException {
+  /**
+   * Arguments: backend, directory, native directory, file for marks, seed, number of commits, and
+   * the backend's jars unless it is on the class path.
+   */
+  public static void main(String[] arguments) throws IOException, CannotRunException {
     StorageOptions options =
         new StorageOptions(
             Path.of(arguments[1]), Workload.TABLES, MEMORY_BYTES_MAX, Path.of(arguments[2]));
@@ -37,7 +42,7 @@ final class RecordedProcess {
     Workload workload = new Workload(seed);
     SplittableRandom random = new SplittableRandom(seed);
     StorageBackend backend =
-        PowerCuts.backend(arguments[0], ServiceLoader.load(StorageBackend.class));
+        ChildJvm.backend(arguments[0], List.of(arguments).subList(6, arguments.length));
     try (FileChannel marks =
         FileChannel.open(
             Path.of(arguments[3]), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

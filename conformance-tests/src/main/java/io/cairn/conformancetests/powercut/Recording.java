@@ -194,7 +194,7 @@ final class Recording {
         .contains(call.name())) {
       for (int i = 0; i < call.quoted().size(); i++) {
         if (nameOf(call.path(i)) != null) {
-          throw new IllegalStateException("the recording does not follow " + call.name());
+          throw new PowerCuts.UnsupportedAccess("the backend calls " + call.name());
         }
       }
     } else {
@@ -241,7 +241,7 @@ final class Recording {
     }
     RecordedFile file = from == null ? null : names.remove(from);
     if (file == null || to == null) {
-      throw new IllegalStateException("a file was moved into the directory or out of it");
+      throw new PowerCuts.UnsupportedAccess("the backend moves files into or out of its directory");
     }
     names.put(to, file);
     namings.add(new Naming(call, from, to, file));
@@ -303,7 +303,7 @@ final class Recording {
       case "sync_file_range" -> {
         // Guarantees nothing after a power failure.
       }
-      default -> throw new IllegalStateException("the recording does not follow " + call.name());
+      default -> throw new PowerCuts.UnsupportedAccess("the backend calls " + call.name());
     }
   }
 
@@ -347,7 +347,7 @@ final class Recording {
   /** The name within the directory; null for files elsewhere. */
   private @Nullable String nameOf(Path path) {
     if (path.startsWith(directory) && path.getNameCount() > directory.getNameCount() + 1) {
-      throw new IllegalStateException("the recording does not follow folders such as " + path);
+      throw new PowerCuts.UnsupportedAccess("the backend uses subdirectories");
     }
     return directory.equals(path.getParent()) ? path.getFileName().toString() : null;
   }

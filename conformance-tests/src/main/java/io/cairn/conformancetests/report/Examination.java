@@ -3,11 +3,13 @@ package io.cairn.conformancetests.report;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.cairn.spi.plugin.PluginDescriptor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -29,6 +31,7 @@ public final class Examination {
   private final Map<String, String> parameters = new LinkedHashMap<>();
   private final Map<String, String> explained = new LinkedHashMap<>();
   private Consumer<String> progress = line -> {};
+  private Consumer<String> steps = line -> {};
 
   /**
    * Of a subject that is called {@code subject} in the report, as in {@code backend 'toy' in
@@ -37,6 +40,18 @@ public final class Examination {
   public Examination(Catalogue catalogue, String subject) {
     this.catalogue = catalogue;
     this.subject = subject;
+    String version = Examination.class.getPackage().getImplementationVersion();
+    parameters.put("Cairn version", Objects.requireNonNullElse(version, "development build"));
+    parameters.put("SPI version", Integer.toString(PluginDescriptor.SPI_VERSION));
+    parameters.put(
+        "platform",
+        "%s %s %s, Java %s (%s)"
+            .formatted(
+                System.getProperty("os.name"),
+                System.getProperty("os.version"),
+                System.getProperty("os.arch"),
+                Runtime.version(),
+                System.getProperty("java.vendor")));
   }
 
   /** Gives suites with a constructor parameter of exactly this type its value. */
@@ -49,6 +64,11 @@ public final class Examination {
   public Examination parameter(String name, String value) {
     parameters.put(name, value);
     return this;
+  }
+
+  /** States the capabilities of the subject in the report. */
+  public Examination capabilities(List<String> names) {
+    return parameter("capabilities", names.isEmpty() ? "none" : String.join(", ", names));
   }
 
   /**
@@ -70,11 +90,17 @@ public final class Examination {
     return this;
   }
 
+  /** Reports each class of tests when it starts; called on the thread of the test. */
+  public Examination tellingSteps(Consumer<String> listener) {
+    steps = listener;
+    return this;
+  }
+
   /** Runs all tests of these classes, one after the other. */
   public Report run(List<Class<?>> suites) {
     Instant began = Instant.now();
     long start = System.nanoTime();
-    RuleListener listener = new RuleListener(catalogue, explained, progress);
+    RuleListener listener = new RuleListener(catalogue, explained, progress, steps);
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
             .selectors(suites.stream().map(suite -> selectClass(suite)).toList())

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
-import java.net.MalformedURLException;
-import java.net.URL;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Loads a fixture, the author's class that creates the subject of a kit. It sees the kit and the
@@ -22,10 +22,7 @@ public final class FixtureJars {
   /** The options of a kit that examines by a fixture. */
   public static List<String> optionLines(String subject) {
     return List.of(
-        "--jar PATH       a jar or a folder of classes; again for each that the "
-            + subject
-            + " needs",
-        "--fixture CLASS  its class there that makes the " + subject);
+        SubjectJars.OPTION_LINE, "--fixture CLASS  its class there that makes the " + subject);
   }
 
   /**
@@ -37,11 +34,16 @@ public final class FixtureJars {
     String name = options.require(FIXTURE);
     // Stays open until the process ends, because classes are loaded from it at any time.
     URLClassLoader classes =
-        new URLClassLoader("fixture", urls(options.list(JAR)), FixtureJars.class.getClassLoader());
+        new URLClassLoader(
+            "fixture",
+            SubjectJars.of(options.list(JAR)).urls(),
+            FixtureJars.class.getClassLoader());
     try {
       return type.cast(Class.forName(name, true, classes).getDeclaredConstructor().newInstance());
     } catch (ClassNotFoundException e) {
       throw new CannotRunException("no class '%s' in %s".formatted(name, options.list(JAR)), e);
+    } catch (InvocationTargetException e) {
+      throw cannotCreate(name, Objects.requireNonNullElse(e.getCause(), e));
     } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
       throw new CannotRunException(
           "'%s' is no public %s with a public constructor without parameters: %s"
@@ -50,19 +52,32 @@ public final class FixtureJars {
     }
   }
 
-  private static URL[] urls(List<String> places) throws CannotRunException {
-    List<URL> urls = new ArrayList<>();
-    for (String place : places) {
-      Path path = Path.of(place).toAbsolutePath().normalize();
-      if (!Files.isReadable(path)) {
-        throw new CannotRunException("cannot read '" + path + "'");
-      }
-      try {
-        urls.add(path.toUri().toURL());
-      } catch (MalformedURLException e) {
-        throw new CannotRunException("cannot read '" + path + "'", e);
-      }
+  /**
+   * Examines the subject of the fixture that the options name, and adds the checksums of its jars
+   * to the report.
+   *
+   * @param create creates a subject once before the tests
+   * @throws CannotRunException if the fixture or its subject cannot be created
+   */
+  public static <T> Report examine(
+      Options options, Class<T> type, Consumer<T> create, Function<T, Report> examination)
+      throws CannotRunException {
+    T fixture = load(options, type);
+    Map<String, String> checksums = SubjectJars.of(options.list(JAR)).checksums();
+    try {
+      create.accept(fixture);
+    } catch (RuntimeException | LinkageError e) {
+      throw cannotCreate(options.require(FIXTURE), e);
     }
-    return urls.toArray(URL[]::new);
+    return examination.apply(fixture).withParameters(checksums);
+  }
+
+  private static CannotRunException cannotCreate(String fixture, Throwable cause) {
+    String hint =
+        cause instanceof NoClassDefFoundError ? "; add the missing library with '--jar'" : "";
+    String reason = cause.toString().lines().findFirst().orElse("");
+    return new CannotRunException(
+        "the fixture '%s' failed before the first test: %s%s".formatted(fixture, reason, hint),
+        cause);
   }
 }

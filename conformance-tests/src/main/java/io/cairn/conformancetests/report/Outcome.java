@@ -15,7 +15,9 @@ public enum Outcome {
   /** Some test of it failed. */
   FAILED("failed"),
   /** No test of it ran to its end. */
-  NOT_TESTED("not tested");
+  NOT_TESTED("not tested"),
+  /** The rule does not apply to a subject with these capabilities. */
+  NOT_APPLICABLE("not applicable");
 
   private final String words;
 

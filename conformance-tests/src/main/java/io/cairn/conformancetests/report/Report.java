@@ -3,6 +3,7 @@ package io.cairn.conformancetests.report;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -32,6 +33,8 @@ public record Report(
     List<RuleResult> results,
     List<Failure> strays) {
 
+  private static final int UNTRIED_RULES_MAX = 20;
+
   /** Copies the collections. */
   public Report {
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
@@ -58,7 +61,24 @@ public record Report(
     return results.stream().filter(result -> result.outcome() == outcome).toList();
   }
 
-  /** The verdict, in one line. */
+  /** This report with more parameters. */
+  public Report withParameters(Map<String, String> more) {
+    Map<String, String> all = new LinkedHashMap<>(parameters);
+    all.putAll(more);
+    return new Report(kit, subject, level, all, began, took, results, strays);
+  }
+
+  /** The facts of the run for the head of a report, in order. */
+  Map<String, String> circumstances() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    facts.put("kit", kit);
+    facts.put("level", level.words());
+    facts.put("started", began.truncatedTo(ChronoUnit.SECONDS).toString());
+    facts.putAll(parameters);
+    return facts;
+  }
+
+  /** The verdict, in one line. It ends with everything that this run did not try. */
   public String verdict() {
     StringBuilder line = new StringBuilder();
     line.append(conformant() ? "CONFORMANT" : "NOT CONFORMANT");
@@ -82,10 +102,35 @@ public record Report(
         counts.add(count + " " + outcome.words());
       }
     }
-    return line.append(" (")
-        .append(String.join(", ", counts))
-        .append(String.format(Locale.ROOT, "; %.1f s)", took.toMillis() / 1000.0))
-        .toString();
+    line.append(" (").append(String.join(", ", counts));
+    line.append(String.format(Locale.ROOT, "; %.1f s)", took.toMillis() / 1000.0));
+    Remark.CAVEAT.textsIn(results).forEach(text -> line.append("; caveat: ").append(text));
+    List<String> untried = untried();
+    if (!untried.isEmpty()) {
+      line.append("; not tried: ").append(String.join(", ", untried));
+    }
+    return line.toString();
+  }
+
+  private List<String> untried() {
+    List<String> untried = new ArrayList<>();
+    if (level == Level.SMOKE) {
+      untried.add("level full (this run was smoke)");
+    }
+    untried.addAll(Remark.NOT_TRIED.textsIn(results));
+    List<String> rules = new ArrayList<>();
+    for (RuleResult result : results) {
+      if (result.outcome() == Outcome.NOT_TESTED) {
+        rules.add(result.rule().id());
+      } else if (result.notes().stream().anyMatch(note -> note.startsWith(RuleListener.SKIPPED))) {
+        rules.add("part of " + result.rule().id());
+      }
+    }
+    rules.stream().limit(UNTRIED_RULES_MAX).forEach(untried::add);
+    if (rules.size() > UNTRIED_RULES_MAX) {
+      untried.add("and " + (rules.size() - UNTRIED_RULES_MAX) + " more rules");
+    }
+    return untried;
   }
 
   private List<String> broken(Demand demand) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
-import java.util.Locale;
-
 /** A report as one page of HTML without scripts, so that it can be sent and kept. */
 final class ReportPage {
   private static final String STYLE =
@@ -19,7 +17,7 @@ final class ReportPage {
       th { font-weight: 600 }
       td.outcome { white-space: nowrap }
       .PASSED { color: #2a7f3f } .FAILED { color: #b3261e; font-weight: 600 }
-      .DECLINED, .EXPLAINED { color: #7a5b00 } .NOT_TESTED { color: #666 }
+      .DECLINED, .EXPLAINED { color: #7a5b00 } .NOT_TESTED, .NOT_APPLICABLE { color: #666 }
       .small { color: #555; font-size: .9em }
       pre { white-space: pre-wrap; overflow-wrap: anywhere; background: #f6f6f6; padding: .6em;
             font-size: .85em }
@@ -36,7 +34,7 @@ final class ReportPage {
   }
 
   private void report(Report report) {
-    String title = "Conformance of " + report.subject();
+    String title = "Cairn conformance report: " + report.subject();
     page.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n");
     element("title", "", title);
     page.append("<style>\n").append(STYLE).append("</style></head><body>\n");
@@ -58,15 +56,17 @@ final class ReportPage {
   }
 
   private void circumstances(Report report) {
-    StringBuilder line = new StringBuilder();
-    line.append("kit ").append(report.kit());
-    line.append(", level ").append(report.level().words());
-    line.append(", begun ").append(report.began());
-    line.append(String.format(Locale.ROOT, ", took %.1f s", report.took().toMillis() / 1000.0));
+    page.append("<table class=\"small\">\n");
     report
-        .parameters()
-        .forEach((name, value) -> line.append(", ").append(name).append(' ').append(value));
-    element("p", "small", line.toString());
+        .circumstances()
+        .forEach((name, value) -> {
+          page.append("<tr>");
+          element("th", "", name);
+          element("td", "", value);
+          page.append("</tr>\n");
+        });
+    page.append("</table>\n");
+    element("h2", "", "Rules");
   }
 
   private void result(RuleResult result) {
@@ -107,6 +107,7 @@ final class ReportPage {
       case EXPLAINED -> "tests failed that were declared as known differences before the run.";
       case FAILED -> "at least one test of the rule failed.";
       case NOT_TESTED -> "no test of the rule completed.";
+      case NOT_APPLICABLE -> "the rule does not apply to a subject with these capabilities.";
     };
   }
 

@@ -8,7 +8,8 @@ final class ReportText {
   private ReportText() {}
 
   static String of(Report report) {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder("Cairn conformance report: " + report.subject() + "\n");
+    report.circumstances().forEach((name, value) -> line(text, "  " + name + ": " + value));
     for (RuleResult result : report.results()) {
       Rule rule = result.rule();
       String outcome = result.outcome().words();

@@ -6,6 +6,8 @@ import java.io.StringWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,11 +30,13 @@ import org.junit.platform.launcher.TestPlan;
 /**
  * Combines the results of tests into outcomes of rules.
  *
- * <p>A test belongs to the rules that the nearest {@link TestsRule} around it names. A test that
- * publishes an entry {@code declined} has tested the behaviour of a subject without the capability.
+ * <p>A test belongs to the rules that the nearest {@link TestsRule} around it names. A test can
+ * qualify its result with a {@link Remark}.
  */
 final class RuleListener implements TestExecutionListener {
-  private static final String DECLINED = "declined";
+  /** The prefix of the note about a skipped test. */
+  static final String SKIPPED = "skipped: ";
+
   private static final int MESSAGE_LINES_MAX = 14;
   private static final int LINE_CHARACTERS_MAX = 300;
   private static final int TRACE_CHARACTERS_MAX = 20_000;
@@ -40,7 +44,7 @@ final class RuleListener implements TestExecutionListener {
   /** The results of one rule so far. */
   private static final class Tally {
     private int tests;
-    private boolean declined;
+    private final Set<Remark> remarks = EnumSet.noneOf(Remark.class);
     private final Set<String> notes = new LinkedHashSet<>();
     private final List<Failure> failures = new ArrayList<>();
   }
@@ -48,12 +52,19 @@ final class RuleListener implements TestExecutionListener {
   private final Catalogue catalogue;
   private final Map<String, String> explained;
   private final Consumer<String> progress;
+  private final Consumer<String> steps;
   private final Map<String, Tally> tallies = new LinkedHashMap<>();
   private final List<Failure> strays = new ArrayList<>();
-  private final Map<String, String> declined = new LinkedHashMap<>();
+  private final Set<String> uncounted = new HashSet<>();
   private @Nullable TestPlan plan;
+  private int classesStarted;
 
-  RuleListener(Catalogue catalogue, Map<String, String> explained, Consumer<String> progress) {
+  RuleListener(
+      Catalogue catalogue,
+      Map<String, String> explained,
+      Consumer<String> progress,
+      Consumer<String> steps) {
+    this.steps = steps;
     this.catalogue = catalogue;
     this.explained = explained;
     this.progress = progress;
@@ -67,40 +78,62 @@ final class RuleListener implements TestExecutionListener {
 
   @Override
   public synchronized void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
-    String what = entry.getKeyValuePairs().get(DECLINED);
-    if (what != null) {
-      declined.put(test.getUniqueId(), what);
+    entry
+        .getKeyValuePairs()
+        .forEach(
+            (key, text) -> Remark.findByKey(key).ifPresent(remark -> remarked(test, remark, text)));
+  }
+
+  private void remarked(TestIdentifier test, Remark remark, String text) {
+    if (remark == Remark.NOT_APPLICABLE || remark == Remark.NOT_TRIED) {
+      uncounted.add(test.getUniqueId());
     }
+    for (Tally tally : tallies(test)) {
+      tally.remarks.add(remark);
+      tally.notes.add(remark.note(text));
+    }
+  }
+
+  /** Reports each class of tests, so that a log shows how far the run is. */
+  @Override
+  public synchronized void executionStarted(TestIdentifier test) {
+    TestPlan present = plan;
+    if (present == null || !isClass(test)) {
+      return;
+    }
+    classesStarted++;
+    steps.accept(
+        "[%d/%d] %s"
+            .formatted(
+                classesStarted,
+                present.countTestIdentifiers(RuleListener::isClass),
+                test.getDisplayName()));
+  }
+
+  private static boolean isClass(TestIdentifier test) {
+    return test.getSource().filter(ClassSource.class::isInstance).isPresent();
   }
 
   @Override
   public synchronized void executionSkipped(TestIdentifier test, String reason) {
-    note(test, "skipped: " + path(test) + ": " + reason);
+    note(test, SKIPPED + path(test) + ": " + reason);
   }
 
   @Override
   public synchronized void executionFinished(TestIdentifier test, TestExecutionResult result) {
     switch (result.getStatus()) {
       case SUCCESSFUL -> {
-        if (test.isTest()) {
-          tallies(test).forEach(tally -> passed(tally, declined.get(test.getUniqueId())));
+        if (test.isTest() && !uncounted.contains(test.getUniqueId())) {
+          tallies(test).forEach(tally -> tally.tests++);
         }
       }
       case ABORTED ->
           note(
               test,
-              "skipped: "
+              SKIPPED
                   + path(test)
                   + result.getThrowable().map(why -> ": " + why.getMessage()).orElse(""));
       case FAILED -> failed(test, result.getThrowable());
-    }
-  }
-
-  private static void passed(Tally tally, @Nullable String declinedThere) {
-    tally.tests++;
-    if (declinedThere != null) {
-      tally.declined = true;
-      tally.notes.add("declined: " + declinedThere);
     }
   }
 
@@ -224,8 +257,13 @@ final class RuleListener implements TestExecutionListener {
       return explained ? Outcome.EXPLAINED : Outcome.FAILED;
     }
     if (tally.tests == 0) {
-      return Outcome.NOT_TESTED;
+      boolean untried =
+          tally.remarks.contains(Remark.NOT_TRIED)
+              || tally.notes.stream().anyMatch(note -> note.startsWith(SKIPPED));
+      return tally.remarks.contains(Remark.NOT_APPLICABLE) && !untried
+          ? Outcome.NOT_APPLICABLE
+          : Outcome.NOT_TESTED;
     }
-    return tally.declined ? Outcome.DECLINED : Outcome.PASSED;
+    return tally.remarks.contains(Remark.DECLINED) ? Outcome.DECLINED : Outcome.PASSED;
   }
 }

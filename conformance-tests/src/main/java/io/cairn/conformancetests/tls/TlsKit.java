@@ -32,10 +32,14 @@ public final class TlsKit implements KitCommand {
   @Override
   public Report run(Options options, PrintStream progress) throws CannotRunException {
     String name = options.require("--fixture");
-    TlsFixture fixture = FixtureJars.load(options, TlsFixture.class);
-    progress.println("examining the TLS provider of '" + name + "'");
-    return new TlsExamination("TLS provider of '" + name + "'", fixture)
-        .telling(progress::println)
-        .run();
+    String subject = "TLS provider of '" + name + "'";
+    return FixtureJars.examine(
+        options,
+        TlsFixture.class,
+        TlsFixture::provider,
+        fixture -> {
+          progress.println("examining the " + subject);
+          return new TlsExamination(subject, fixture).telling(progress::println).run();
+        });
   }
 }

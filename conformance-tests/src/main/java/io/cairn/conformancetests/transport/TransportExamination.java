@@ -42,6 +42,7 @@ public final class TransportExamination {
     return new Examination(TransportRules.CATALOGUE, subject)
         .given(TransportFixture.class, fixture)
         .given(Duration.class, patience)
+        .capabilities(fixture.transport().descriptor().capabilities())
         .telling(progress)
         .run(GivenTransportConformance.class);
   }

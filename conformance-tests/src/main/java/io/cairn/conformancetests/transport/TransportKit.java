@@ -32,10 +32,14 @@ public final class TransportKit implements KitCommand {
   @Override
   public Report run(Options options, PrintStream progress) throws CannotRunException {
     String name = options.require("--fixture");
-    TransportFixture fixture = FixtureJars.load(options, TransportFixture.class);
-    progress.println("examining the transport of '" + name + "'");
-    return new TransportExamination("transport of '" + name + "'", fixture)
-        .telling(progress::println)
-        .run();
+    String subject = "transport of '" + name + "'";
+    return FixtureJars.examine(
+        options,
+        TransportFixture.class,
+        TransportFixture::transport,
+        fixture -> {
+          progress.println("examining the " + subject);
+          return new TransportExamination(subject, fixture).telling(progress::println).run();
+        });
   }
 }

@@ -106,7 +106,8 @@ final class ExaminationTest {
             Outcome.NOT_TESTED);
     assertThat(report.verdict())
         .startsWith(
-            "CONFORMANT: sample, a subject (3 passed, 1 refused by declaration, 2 not tested; ");
+            "CONFORMANT: sample, a subject (3 passed, 1 refused by declaration, 2 not tested; ")
+        .endsWith("not tried: level full (this run was smoke), R4, R6");
   }
 
   @Test
@@ -180,7 +181,7 @@ final class ExaminationTest {
     Report report = examine(false).parameter("weather", "<fair>").run(SampleSuite.class);
 
     assertThat(report.toHtml())
-        .contains("NOT CONFORMANT", "&lt;b&gt;bold&lt;/b&gt;", "weather &lt;fair&gt;")
+        .contains("NOT CONFORMANT", "&lt;b&gt;bold&lt;/b&gt;", "&lt;fair&gt;")
         .doesNotContain("<b>bold", "<offer>");
     assertThat(report.toText())
         .contains("R3     MUST   FAILED", "-Dcairn.seed=18", "<b>bold</b>")
@@ -194,7 +195,7 @@ final class ExaminationTest {
     assertThat(report.toJson())
         .startsWith("{\"kit\":\"sample\",\"subject\":\"a subject\",\"level\":\"smoke\",")
         .contains("\"conformant\":false")
-        .contains("\"parameters\":{\"a\":\"\\\\ \\\" \\n \\u0001\"}")
+        .contains("\"parameters\":{\"Cairn version\":", "\"a\":\"\\\\ \\\" \\n \\u0001\"}")
         .contains(
             "{\"rule\":\"R4\",\"demand\":\"MUST\",\"sentence\":\"has no test\","
                 + "\"outcome\":\"NOT_TESTED\",\"tests\":0,\"untested\":\"needs a power cut\","

@@ -2,18 +2,24 @@
 package io.cairn.conformancetests.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.cairn.conformancetests.JarOfBackend;
 import io.cairn.conformancetests.StorageKit;
 import io.cairn.conformancetests.consensus.ConsensusKit;
+import io.cairn.conformancetests.powercut.PowerCuts;
 import io.cairn.conformancetests.report.Level;
+import io.cairn.conformancetests.transport.TransportFixture;
 import io.cairn.conformancetests.transport.TransportKit;
+import io.cairn.spi.transport.Transport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,17 +47,34 @@ final class RunnerTest {
   }
 
   @Test
-  void aRightBackendInAJarEndsWithZero() throws IOException {
+  void aRightBackendInAJarEndsWithZero() throws Exception {
     Path jar = JarOfBackend.write(folder.resolve("right.jar"), null);
     Path json = folder.resolve("reports/report.json");
     Path html = folder.resolve("reports/report.html");
 
-    int exit = run("storage", "--jar", jar, "--json", json, "--html=" + html);
+    int exit = run("storage", "--jar", jar, "--json", json, "--html=" + html, "--power-cuts=10");
 
     assertThat(exit).as(this::output).isZero();
-    assertThat(lines().getLast()).startsWith("CONFORMANT: storage, backend 'model' (19 passed; ");
+    assertThat(lines().getLast())
+        .startsWith("CONFORMANT: storage, backend 'model' (18 passed, 1 not applicable; ")
+        .contains("not tried: level full");
     assertThat(Files.readString(json)).contains("\"conformant\":true", "\"rule\":\"S13\"");
-    assertThat(Files.readString(html)).contains("CONFORMANT", "not tested: power cuts");
+    assertThat(Files.readString(html))
+        .contains(
+            "CONFORMANT",
+            "Cairn version",
+            "SPI version",
+            "platform",
+            "durable",
+            "SHA-256 of right.jar")
+        .contains(
+            HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar))));
+    assertThat(output())
+        .contains(
+            PowerCuts.areAvailable()
+                ? "0 of 10 simulated power cuts failed"
+                : "power cuts (strace is not");
   }
 
   @Test
@@ -59,12 +82,12 @@ final class RunnerTest {
     Path jar = JarOfBackend.write(folder.resolve("wrong.jar"), "S3_DELETIONS_GO_FIRST");
     Path json = folder.resolve("report.json");
 
-    int exit = run("storage", "--jar", jar, "--json", json, "--level", "smoke");
+    int exit = run("storage", "--jar", jar, "--json", json, "--level", "smoke", "--power-cuts=0");
 
     assertThat(exit).as(this::output).isEqualTo(1);
     assertThat(lines().getLast())
         .startsWith("NOT CONFORMANT: storage, backend 'model' breaks S3")
-        .contains("failed");
+        .contains("failed", "power cuts (turned off)");
     assertThat(output()).contains("mutationsApplyInOrder");
     assertThat(Files.readString(json))
         .contains("\"conformant\":false", "\"rule\":\"S3\",\"demand\":\"MUST\"");
@@ -75,13 +98,34 @@ final class RunnerTest {
     Path jar =
         JarOfBackend.write(folder.resolve("forgetful.jar"), "S4_A_BARRIER_MISSES_THE_LAST_COMMIT");
 
-    int exit = run("storage", "--jar", jar, "--seed", 7);
+    int exit = run("storage", "--jar", jar, "--seed", 7, "--power-cuts=0");
 
     assertThat(exit).isEqualTo(1);
     assertThat(output())
         .contains("breaks S4")
         .contains("GivenStorageCrashConformance")
         .contains("aKilledProcessLeavesAPrefix(long) / -Dcairn.seed=7");
+  }
+
+  @Test
+  void backendThatDoesNotSyncItsDirectoryBreaksS4() throws IOException {
+    assumeThat(PowerCuts.areAvailable()).as("strace can be used").isTrue();
+    Path jar = JarOfBackend.write(folder.resolve("unsynced.jar"), "S4_THE_DIRECTORY_IS_NOT_SYNCED");
+
+    int exit = run("storage", "--jar", jar, "--seed", 7, "--power-cuts=20");
+
+    assertThat(exit).as(this::output).isEqualTo(1);
+    assertThat(output())
+        .contains(
+            "breaks S4 (", "of 20 simulated power cuts failed", "the directory is not synced");
+  }
+
+  /** A fixture whose library is missing. */
+  public static final class IncompleteFixture implements TransportFixture {
+    @Override
+    public Transport transport() {
+      throw new NoClassDefFoundError("com/example/Library");
+    }
   }
 
   @Test
@@ -104,6 +148,13 @@ final class RunnerTest {
     refused("no option '--jars'; there are [--backend, --html,", "storage", "--jars", right);
     refused("option '--jar' needs a value", "storage", "--jar");
     refused("'x.jar' is no option", "storage", "x.jar");
+    refused("'--power-cuts' is a number", "storage", "--jar", right, "--power-cuts=-1");
+    refused("has no jars", "transport", "--jar", empty, "--fixture", "Any");
+    refused(
+        "com/example/Library; add the missing library",
+        "transport",
+        "--fixture",
+        IncompleteFixture.class.getName());
     refused("no kit 'stores'; there are [", "stores");
     refused("cannot write the report to", "storage", "--jar", right, "--html", folder);
     refused("cannot write the report to", "storage", "--jar", right, "--json", noise + "/x.json");

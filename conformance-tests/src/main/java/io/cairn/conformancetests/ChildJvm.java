@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests;
+
+import io.cairn.conformancetests.report.CannotRunException;
+import io.cairn.spi.storage.StorageBackend;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/** Starts a JVM that opens the backend under test. Only the kits use this class. */
+public final class ChildJvm {
+  private ChildJvm() {}
+
+  /** The command that runs {@code main} with the class path and the native access of this JVM. */
+  public static List<String> command(Class<?> main) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(argument -> argument.matches("--(enable-native|add-opens|sun-misc).*"))
+        .forEach(command::add);
+    // The manifest of the kit's jar enables native access, but only for a start with -jar.
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    return command;
+  }
+
+  /** Finds a backend in {@code jars}, or on the class path if there are none. */
+  public static StorageBackend backend(String name, List<String> jars) throws CannotRunException {
+    if (!jars.isEmpty()) {
+      return StorageJars.open(jars).backend(name);
+    }
+    return ServiceLoader.load(StorageBackend.class).stream()
+        .map(ServiceLoader.Provider::get)
+        .filter(backend -> backend.descriptor().name().equals(name))
+        .findAny()
+        .orElseThrow(() -> new IllegalArgumentException("no storage backend '" + name + "'"));
+  }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests;
+
+import io.cairn.conformancetests.report.Given;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The suite on a backend in jars that were passed to the examination. */
+@ExtendWith(Given.class)
+final class GivenStoragePowerCutConformance extends StoragePowerCutConformance {
+  private final StorageFixture fixture;
+  private final StorageJars jars;
+  private final int images;
+
+  GivenStoragePowerCutConformance(StorageFixture fixture, StorageJars jars, Integer images) {
+    this.images = images;
+    this.fixture = fixture;
+    this.jars = jars;
+  }
+
+  @Override
+  protected StorageFixture fixture() {
+    return fixture;
+  }
+
+  @Override
+  List<Path> jars() {
+    return jars.jars();
+  }
+
+  @Override
+  int images() {
+    return images;
+  }
+}

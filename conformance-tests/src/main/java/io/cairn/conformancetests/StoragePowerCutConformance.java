@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests;
+
+import io.cairn.conformancetests.powercut.PowerCuts;
+import io.cairn.conformancetests.report.Level;
+import io.cairn.conformancetests.report.Remark;
+import io.cairn.conformancetests.report.TestsRule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.opentest4j.TestAbortedException;
+
+/**
+ * Rule S4 under simulated power cuts, which lose the writes and the file names that were not
+ * synced.
+ *
+ * <p>The backend must be listed for {@link java.util.ServiceLoader}. The test needs Linux and
+ * {@code strace}; without them it is skipped. See {@link io.cairn.conformancetests.powercut} for
+ * the model of the disk.
+ */
+public abstract class StoragePowerCutConformance extends StorageSuite {
+  static int defaultImages() {
+    return Level.ofThisRun().pick(50, 300);
+  }
+
+  /** A recording is expensive, so a run makes only one. */
+  static Stream<Long> firstSeed() {
+    return Seeds.ofThisRun().limit(1);
+  }
+
+  /** The number of power cuts to simulate. */
+  int images() {
+    return defaultImages();
+  }
+
+  /** The jars of the backend; none if it is on the class path. */
+  List<Path> jars() {
+    return List.of();
+  }
+
+  @TestsRule(StorageRules.S4)
+  @ParameterizedTest(name = "-Dcairn.seed={0}")
+  @MethodSource("firstSeed")
+  final void aPowerCutLeavesAPrefix(long seed, TestReporter reporter) throws IOException {
+    if (!durable(reporter)) {
+      return;
+    }
+    if (images() == 0) {
+      throw notTried(reporter, "turned off");
+    }
+    if (!PowerCuts.areAvailable()) {
+      throw notTried(reporter, "strace is not installed or may not trace");
+    }
+    int commits = Level.ofThisRun().pick(150, 400);
+    PowerCuts.Report report;
+    try {
+      report = new PowerCuts(backend(), jars(), subdirectory("cuts"), seed, commits).run(images());
+    } catch (PowerCuts.UnsupportedAccess e) {
+      throw notTried(reporter, e.getMessage() + ", which the recording cannot follow");
+    }
+
+    if (report.failures().size() > report.refusedZeros().size()) {
+      throw new AssertionError(report.toString());
+    }
+    Remark.EXAMINED.publish(reporter, report.toString());
+    if (!report.refusedZeros().isEmpty()) {
+      Remark.CAVEAT.publish(
+          reporter, "the engine refuses to open if a power cut leaves an unsynced append as zeros");
+    }
+  }
+
+  private static TestAbortedException notTried(TestReporter reporter, String reason) {
+    Remark.NOT_TRIED.publish(reporter, "power cuts (" + reason + ")");
+    return new TestAbortedException(reason);
+  }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.report;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.TestReporter;
+
+/** A statement of a test that qualifies the result of its rules. The report shows it as a note. */
+public enum Remark {
+  /** The subject lacks a capability, and the test examined the contract for that case. */
+  DECLINED("declined"),
+  /** The test does not apply to a subject with these capabilities. It does not count as passed. */
+  NOT_APPLICABLE("not applicable"),
+  /** The test could not examine its subject. It does not count as passed; the verdict names it. */
+  NOT_TRIED("not tried"),
+  /** The test passed but found a weakness that users must know. The verdict names it. */
+  CAVEAT("caveat"),
+  /** The test describes what it examined. */
+  EXAMINED("examined");
+
+  private final String key;
+
+  Remark(String key) {
+    this.key = key;
+  }
+
+  /** Makes this remark about the running test. */
+  public void publish(TestReporter reporter, String text) {
+    reporter.publishEntry(key, text);
+  }
+
+  static Optional<Remark> findByKey(String key) {
+    return Arrays.stream(values()).filter(remark -> remark.key.equals(key)).findAny();
+  }
+
+  String note(String text) {
+    return key + ": " + text;
+  }
+
+  /** The texts of the remarks of this kind, without duplicates. */
+  List<String> textsIn(List<RuleResult> results) {
+    String prefix = note("");
+    return results.stream()
+        .flatMap(result -> result.notes().stream())
+        .filter(note -> note.startsWith(prefix))
+        .map(note -> note.substring(prefix.length()))
+        .distinct()
+        .toList();
+  }
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.report;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+
+/**
+ * The class path that the {@code --jar} options of a kit name.
+ *
+ * @param paths jars and directories of classes, in order
+ */
+public record SubjectJars(List<Path> paths) {
+  /** The description of the option for the help of a kit. */
+  public static final String OPTION_LINE =
+      "--jar PATH       a jar, or a directory of jars or classes; repeat it for each library";
+
+  /** Copies the list. */
+  public SubjectJars {
+    paths = List.copyOf(paths);
+  }
+
+  /**
+   * Resolves jars, directories of jars and directories of classes.
+   *
+   * @throws CannotRunException if a path cannot be read or holds no code
+   */
+  public static SubjectJars of(List<String> places) throws CannotRunException {
+    Set<Path> paths = new LinkedHashSet<>();
+    for (String place : places) {
+      Path path = Path.of(place).toAbsolutePath().normalize();
+      if (!Files.isReadable(path)) {
+        throw new CannotRunException("cannot read '" + path + "'");
+      }
+      paths.addAll(Files.isDirectory(path) ? inDirectory(path) : List.of(requireJar(path)));
+    }
+    return new SubjectJars(List.copyOf(paths));
+  }
+
+  /** The paths for a class loader. */
+  public URL[] urls() throws CannotRunException {
+    URL[] urls = new URL[paths.size()];
+    for (int i = 0; i < urls.length; i++) {
+      try {
+        urls[i] = paths.get(i).toUri().toURL();
+      } catch (MalformedURLException e) {
+        throw new CannotRunException("cannot read '" + paths.get(i) + "'", e);
+      }
+    }
+    return urls;
+  }
+
+  /**
+   * The SHA-256 checksum of each path, as parameters of a report. The checksum of a directory
+   * covers the relative names and the contents of its files.
+   */
+  public Map<String, String> checksums() throws CannotRunException {
+    Map<String, String> checksums = new LinkedHashMap<>();
+    for (Path path : paths) {
+      try {
+        checksums.merge(
+            "SHA-256 of " + path.getFileName(),
+            checksum(path),
+            (first, next) -> first + ", " + next);
+      } catch (IOException | NoSuchAlgorithmException e) {
+        throw new CannotRunException("cannot compute the checksum of '" + path + "': " + e, e);
+      }
+    }
+    return checksums;
+  }
+
+  private static String checksum(Path path) throws IOException, NoSuchAlgorithmException {
+    MessageDigest digest = MessageDigest.getInstance("SHA-256");
+    try (OutputStream sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
+      for (Path file : files(path)) {
+        if (!file.equals(path)) {
+          sink.write((path.relativize(file) + "\0").getBytes(StandardCharsets.UTF_8));
+        }
+        Files.copy(file, sink);
+      }
+    }
+    return HexFormat.of().formatHex(digest.digest());
+  }
+
+  private static Path requireJar(Path path) throws CannotRunException {
+    try (var _ = new JarFile(path.toFile())) {
+      return path;
+    } catch (IOException e) {
+      throw new CannotRunException("'" + path + "' is no jar:  " + e.getMessage(), e);
+    }
+  }
+
+  private static List<Path> inDirectory(Path directory) throws CannotRunException {
+    List<Path> files;
+    try {
+      files = files(directory);
+    } catch (IOException e) {
+      throw new CannotRunException("cannot read the directory '" + directory + "': " + e, e);
+    }
+    List<Path> found = new ArrayList<>();
+    if (files.stream().anyMatch(file -> file.toString().endsWith(".class"))) {
+      found.add(directory);
+    }
+    for (Path file : files) {
+      if (directory.equals(file.getParent()) && file.toString().endsWith(".jar")) {
+        found.add(requireJar(file));
+      }
+    }
+    if (found.isEmpty()) {
+      throw new CannotRunException("the directory '" + directory + "' has no jars and no classes");
+    }
+    return found;
+  }
+
+  private static List<Path> files(Path root) throws IOException {
+    try (Stream<Path> walk = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
+      return walk.filter(Files::isRegularFile).sorted().toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+}
