@@ -52,7 +52,8 @@ final class EtcdServices {
         .unary("Range", KvRequests::range, kv::rangeOfAnyLength, Replies::rangeAnswer)
         .unary("Put", KvRequests::put, kv::put, Replies::put)
         .unary("DeleteRange", KvRequests::delete, kv::delete, Replies::delete)
-        .unary("Txn", KvRequests::txn, kv::txn, Replies::txn)
+        .unary(
+            "Txn", message -> KvRequests.txn(message, kv.txnElementsMax()), kv::txn, Replies::txn)
         .unary("Compact", KvRequests::compact, kv::compact, Replies::header)
         .pulled(
             "RangeStream",

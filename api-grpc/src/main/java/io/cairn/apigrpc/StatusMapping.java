@@ -219,7 +219,10 @@ final class StatusMapping {
    */
   static String watchCancelReason(Reason reason) {
     return switch (reason) {
-      case Reason.Compacted _, Reason.WatchRangeEmpty _, Reason.WatchIdDuplicate _ ->
+      case Reason.Compacted _,
+          Reason.WatchRangeEmpty _,
+          Reason.WatchIdDuplicate _,
+          Reason.ClientMemoryExhausted _ ->
           text(of(reason));
       case Reason.InvalidAuthToken _, Reason.AuthRevisionOld _, Reason.UserEmpty _ ->
           printedByGo(of(reason));
@@ -270,7 +273,9 @@ final class StatusMapping {
    * etcd decides that before it calls a service, so it has the same code for all of them.
    */
   static boolean concernsEveryCall(Reason reason) {
-    return reason instanceof Reason.NotSupportedForLearner || reason instanceof Reason.NoLeader;
+    return reason instanceof Reason.NotSupportedForLearner
+        || reason instanceof Reason.NoLeader
+        || reason instanceof Reason.ClientMemoryExhausted;
   }
 
   /** A refusal without a code of its own in etcd. */

@@ -321,6 +321,11 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return historyComparison.findDifferingMembers();
   }
 
+  /** Shrinks the value cache while clients hold {@code bytes} of memory. Any thread. */
+  public void yieldToClients(long bytes) {
+    replica.cache.yieldBytes(bytes);
+  }
+
   /** Completes, on a lane, when this member has been removed from the cluster and must stop. */
   public CompletionStage<Void> departed() {
     return memberLifecycle.departed();

@@ -21,7 +21,6 @@ import io.cairn.spi.store.TxnResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /** The contenders for a name, served in the order in which their keys were created. */
 @ThreadSafe
@@ -55,6 +54,12 @@ final class Contenders {
   /** The request for the oldest key in a range. */
   static RangeRequest oldest(KeyRange keys) {
     return byCreation(keys, SortOrder.ASCEND, 0);
+  }
+
+  /** The request for the newest contender that is older than {@code place}. */
+  static RangeRequest predecessor(Place place) {
+    return byCreation(
+        KeyRange.prefix(place.name()), SortOrder.DESCEND, place.own().createRevision() - 1);
   }
 
   private static RangeRequest byCreation(KeyRange keys, SortOrder order, long createdUpTo) {
@@ -93,13 +98,14 @@ final class Contenders {
                 1,
                 put.value(),
                 put.lease())
-            : first(entered, 0);
-    boolean oldest = first(entered, 1).createRevision() == own.createRevision();
+            : KeyValueFormat.decode(firstRecord(entered, 0).compact());
+    boolean oldest =
+        KeyValueFormat.decode(firstRecord(entered, 1)).createRevision() == own.createRevision();
     return new Place(name, own, oldest, entered.header());
   }
 
-  private static KeyValue first(TxnResult result, int index) {
-    return KeyValueFormat.decode(((RangeResult) result.results().get(index)).kvs().getFirst());
+  private static Bytes firstRecord(TxnResult result, int index) {
+    return ((RangeResult) result.results().get(index)).kvs().getFirst();
   }
 
   /**
@@ -112,7 +118,8 @@ final class Contenders {
     CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
     caller.call().onEnd(() -> turn.cancel(false));
     var _ =
-        untilOldest(caller, place)
+        new PredecessorWait(store, caller, place)
+            .start()
             .thenCompose(_ -> confirmed(caller, place, expired))
             .whenComplete((header, failure) -> {
               if (failure == null) {
@@ -140,43 +147,6 @@ final class Contenders {
           }
           return found.header();
         });
-  }
-
-  private CompletionStage<Void> untilOldest(Caller caller, Place place) {
-    if (caller.call().ended()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    // Waiting for the next older key is enough: when it is deleted, the next one is searched.
-    RangeRequest before =
-        byCreation(
-            KeyRange.prefix(place.name()), SortOrder.DESCEND, place.own().createRevision() - 1);
-    Executor loop = caller.call().executor();
-    return store
-        .kv()
-        .range(caller, before)
-        .thenComposeAsync(
-            found -> {
-              if (found.kvs().isEmpty()) {
-                return CompletableFuture.<Void>completedFuture(null);
-              }
-              KeyRange key = KeyRange.single(KeyValueFormat.key(found.kvs().getFirst()));
-              return deletion(caller, key, found.header().revision() + 1)
-                  .thenComposeAsync(_ -> untilOldest(caller, place), loop);
-            },
-            loop);
-  }
-
-  private CompletionStage<Void> deletion(Caller caller, KeyRange key, long revision) {
-    KeyChanges changes = new KeyChanges(store.watch(), caller, key, revision);
-    caller.call().onEnd(changes::close);
-    return deletion(changes).whenComplete((_, _) -> changes.close());
-  }
-
-  private static CompletionStage<Void> deletion(KeyChanges changes) {
-    return changes
-        .next()
-        .thenCompose(change ->
-            change.deletion() ? CompletableFuture.completedFuture(null) : deletion(changes));
   }
 
   /** Gives up the place of a client that may have disconnected. */

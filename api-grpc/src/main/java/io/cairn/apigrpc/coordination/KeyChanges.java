@@ -2,6 +2,7 @@
 package io.cairn.apigrpc.coordination;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.EventFormat;
@@ -26,11 +27,16 @@ import org.jspecify.annotations.Nullable;
 /** The changes of some keys, one at a time on request. */
 @OnLane("executor of the call")
 final class KeyChanges implements AutoCloseable {
+  /** The objects of a change, without its key and value. */
+  private static final int CHANGE_BYTES = 160;
+
   private final Executor lane;
   private final WatchStream stream;
 
   /** Changes that came in one message and have not been requested. */
   private final Queue<Change> changes = new ArrayDeque<>();
+
+  private final MemoryCharge charge;
 
   private @Nullable CompletableFuture<Change> asked;
   private boolean closed;
@@ -45,10 +51,21 @@ final class KeyChanges implements AutoCloseable {
 
   /** Watches {@code keys} from {@code revision} on, for {@code caller}. */
   KeyChanges(WatchService watch, Caller caller, KeyRange keys, long revision) {
+    this(watch, caller, keys, revision, false);
+  }
+
+  private KeyChanges(
+      WatchService watch, Caller caller, KeyRange keys, long revision, boolean noPut) {
     this.lane = caller.call().executor();
+    this.charge = caller.call().memory().newCharge();
     this.stream = watch.open(caller, this::wake);
     stream.create(
-        new WatchRequest(keys.key(), keys.end(), revision, false, false, false, false, 0, false));
+        new WatchRequest(keys.key(), keys.end(), revision, false, noPut, false, false, 0, false));
+  }
+
+  /** Watches only the deletions of {@code keys}. */
+  static KeyChanges ofDeletions(WatchService watch, Caller caller, KeyRange keys, long revision) {
+    return new KeyChanges(watch, caller, keys, revision, true);
   }
 
   private void wake() {
@@ -82,17 +99,18 @@ final class KeyChanges implements AutoCloseable {
       return;
     }
     asked = null;
-    next.complete(changes.remove());
+    Change first = changes.remove();
+    if (changes.isEmpty()) {
+      charge.close();
+    }
+    next.complete(first);
   }
 
   private void take(WatchMessage message) {
     switch (message) {
       case WatchMessage.Events events -> {
         for (Bytes run : events.runs()) {
-          EventFormat.forEach(
-              run,
-              (deletion, kv, _) ->
-                  changes.add(new Change(events.header(), KeyValueFormat.decode(kv), deletion)));
+          EventFormat.forEach(run, (deletion, kv, _) -> keep(events.header(), kv, deletion));
         }
       }
       case WatchMessage.Refused refused -> throw new StoreException(refused.reason());
@@ -104,11 +122,21 @@ final class KeyChanges implements AutoCloseable {
     }
   }
 
+  /** Copies the change, because its slice would keep a whole array of the store in memory. */
+  private void keep(ResponseHeader header, Bytes kv, boolean deletion) {
+    if (!charge.tryAdd(CHANGE_BYTES + kv.length())) {
+      throw new StoreException(new Reason.ClientMemoryExhausted());
+    }
+    changes.add(new Change(header, KeyValueFormat.decode(kv.compact()), deletion));
+  }
+
   @Override
   public void close() {
     if (!closed) {
       closed = true;
       stream.close();
+      changes.clear();
+      charge.close();
     }
   }
 }

@@ -12,15 +12,20 @@ import io.cairn.apiprotos.etcdserverpb.MemberUpdateRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.ClusterService.Added;
 import io.cairn.spi.store.ClusterService.Members;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 
 /** Reads and writes the messages of etcd's Cluster service. */
 public final class ClusterMessages {
+
+  /** The limit of a request with peer URLs, each of which becomes a string of 40 bytes or more. */
+  private static final int URLS_BYTES_MAX = 64 * 1024;
 
   private ClusterMessages() {}
 
   /** Reads a {@code MemberAddRequest}. */
   public static MemberAddRequest add(Bytes message) {
-    return GeneratedMessages.parse(MemberAddRequest.parser(), message);
+    return GeneratedMessages.parse(MemberAddRequest.parser(), limited(message));
   }
 
   /** Reads a {@code MemberRemoveRequest}: the member's id. */
@@ -30,7 +35,7 @@ public final class ClusterMessages {
 
   /** Reads a {@code MemberUpdateRequest}. */
   public static MemberUpdateRequest update(Bytes message) {
-    return GeneratedMessages.parse(MemberUpdateRequest.parser(), message);
+    return GeneratedMessages.parse(MemberUpdateRequest.parser(), limited(message));
   }
 
   /** Reads a {@code MemberPromoteRequest}: the member's id. */
@@ -59,6 +64,13 @@ public final class ClusterMessages {
         MemberListResponse.newBuilder().setHeader(GeneratedMessages.header(result.header()));
     result.members().forEach(member -> response.addMembers(member(member)));
     return GeneratedMessages.reply(response.build());
+  }
+
+  private static Bytes limited(Bytes message) {
+    if (message.length() > URLS_BYTES_MAX) {
+      throw new StoreException(new Reason.RequestTooLarge());
+    }
+    return message;
   }
 
   private static Member member(io.cairn.spi.store.Member member) {

@@ -2,7 +2,9 @@
 package io.cairn.apigrpc.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
@@ -17,10 +19,11 @@ final class GeneratedMessages {
 
   private GeneratedMessages() {}
 
-  /** Reads a message with its generated parser. */
-  static <T> T parse(Parser<T> parser, Bytes message) {
+  /** Reads a message. Unknown fields are skipped, because each would become several objects. */
+  static <T extends Message> T parse(Parser<T> parser, Bytes message) {
     try {
-      return parser.parseFrom(message.array(), message.offset(), message.length());
+      return DiscardUnknownFieldsParser.wrap(parser)
+          .parseFrom(message.array(), message.offset(), message.length());
     } catch (InvalidProtocolBufferException e) {
       throw new MalformedMessage(String.valueOf(e.getMessage()));
     }

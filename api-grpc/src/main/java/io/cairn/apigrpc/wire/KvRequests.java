@@ -6,9 +6,12 @@ import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  * pass: a field may appear twice (the last one wins), and a message that is a member of a union may
  * come in parts (which are merged).
  *
- * <p><b>Failure.</b> {@link MalformedMessage}.
+ * <p><b>Failure.</b> {@link MalformedMessage}, or {@link StoreException} for a transaction with too
+ * many elements.
  */
 public final class KvRequests {
+
+  /** The objects of one comparison or operation, and of its result. */
+  private static final int ELEMENT_BYTES = 192;
 
   private KvRequests() {}
 
@@ -48,11 +55,33 @@ public final class KvRequests {
     return fields.request();
   }
 
-  /** Reads a {@code TxnRequest}. */
+  /** Reads a {@code TxnRequest} with the default limit of elements. */
   public static TxnRequest txn(Bytes message) {
-    TxnFields fields = new TxnFields();
+    return txn(message, KvService.TXN_ELEMENTS_MAX);
+  }
+
+  /** Reads a {@code TxnRequest} of at most {@code elementsMax} comparisons and operations. */
+  public static TxnRequest txn(Bytes message, int elementsMax) {
+    TxnFields fields = new TxnFields(new ElementLimit(elementsMax));
     fields.merge(new ProtoReader(message));
     return fields.request();
+  }
+
+  /** The memory that a decoded transaction takes in addition to its message. */
+  public static long decodedBytes(TxnRequest txn) {
+    return (long) ELEMENT_BYTES * txn.compares().size()
+        + decodedBytes(txn.success())
+        + decodedBytes(txn.failure());
+  }
+
+  private static long decodedBytes(List<Operation> operations) {
+    long bytes = (long) ELEMENT_BYTES * operations.size();
+    for (int i = 0; i < operations.size(); i++) {
+      if (operations.get(i) instanceof TxnRequest nested) {
+        bytes += decodedBytes(nested);
+      }
+    }
+    return bytes;
   }
 
   /** Reads a {@code CompactionRequest}. */
@@ -196,18 +225,38 @@ public final class KvRequests {
     }
   }
 
+  /** Counts the elements of a transaction and of all that are nested in it. */
+  private static final class ElementLimit {
+    private int left;
+
+    ElementLimit(int elementsMax) {
+      this.left = elementsMax;
+    }
+
+    void count() {
+      if (--left < 0) {
+        throw new StoreException(new Reason.TooManyOperations());
+      }
+    }
+  }
+
   private static final class TxnFields implements Fields {
+    private final ElementLimit limit;
     private List<Compare> compares = List.of();
     private List<Operation> success = List.of();
     private List<Operation> failure = List.of();
+
+    TxnFields(ElementLimit limit) {
+      this.limit = limit;
+    }
 
     @Override
     public void merge(ProtoReader in) {
       for (int tag = in.tag(); tag != 0; tag = in.tag()) {
         switch (tag) {
           case 0x0a -> compares = with(compares, compare(in));
-          case 0x12 -> success = with(success, operation(in));
-          case 0x1a -> failure = with(failure, operation(in));
+          case 0x12 -> success = with(success, operation(in, limit));
+          case 0x1a -> failure = with(failure, operation(in, limit));
           default -> in.skip(tag);
         }
       }
@@ -222,7 +271,8 @@ public final class KvRequests {
      * Most lists have one element or none, so a growable list is created only for the second
      * element.
      */
-    private static <T> List<T> with(List<T> list, T element) {
+    private <T> List<T> with(List<T> list, T element) {
+      limit.count();
       if (list.isEmpty()) {
         return List.of(element);
       }
@@ -278,7 +328,7 @@ public final class KvRequests {
         operand);
   }
 
-  private static Operation operation(ProtoReader in) {
+  private static Operation operation(ProtoReader in, ElementLimit limit) {
     int member = 0;
     @Nullable Fields fields = null;
     int outer = in.enter();
@@ -294,7 +344,7 @@ public final class KvRequests {
               case 0x0a -> new RangeFields();
               case 0x12 -> new PutFields();
               case 0x1a -> new DeleteFields();
-              default -> new TxnFields();
+              default -> new TxnFields(limit);
             };
       }
       int operation = in.enter();

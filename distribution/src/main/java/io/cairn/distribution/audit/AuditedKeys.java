@@ -71,6 +71,11 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   }
 
   @Override
+  public int txnElementsMax() {
+    return kv.txnElementsMax();
+  }
+
+  @Override
   public CompletionStage<TxnResult> txn(Caller caller, TxnRequest request) {
     return options.writes().isEmpty() && options.reads().isEmpty()
         ? kv.txn(caller, request)

@@ -170,6 +170,12 @@ public final class KvFacade implements KvService {
   }
 
   @Override
+  public int txnElementsMax() {
+    // The comparisons and both branches may each have the configured number of elements.
+    return Math.clamp(3L * options.maxTxnOps(), TXN_ELEMENTS_MAX, Integer.MAX_VALUE);
+  }
+
+  @Override
   public CompletableFuture<TxnResult> txn(Caller caller, TxnRequest request) {
     try {
       Reason refusal = memberStatus.rejectionFor(caller);

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * had to fetch from the engine, up to its budget, so a member takes the memory only if it has a use
  * for it.
  *
+ * <p>The cache shrinks, to an eighth of its budget at most, while clients need the heap ({@link
+ * #yieldBytes}).
+ *
  * <p>A table outside the heap maps a revision to its place ({@link CacheSlots}). Its entries are
  * single words, so readers see an old or a new one, never a mixture. Each record begins with its
  * revision, which readers compare before use. So entries of dropped arrays may stay: removing them
@@ -92,6 +95,9 @@ public final class ValueCache implements AutoCloseable {
   /** Replaced when it grows, under the lock; read by all. */
   private volatile CacheSlots slots;
 
+  /** The budget without the part that is yielded. */
+  private long limitBytes;
+
   /** The bytes that were inserted for reads. */
   private long demandBytes;
 
@@ -103,6 +109,7 @@ public final class ValueCache implements AutoCloseable {
   /** An empty cache of at most {@code budgetBytes}, its table included, but at least 64 KiB. */
   public ValueCache(long budgetBytes) {
     this.budgetBytes = Math.max(Scale.bytes(BUDGET_MIN), budgetBytes);
+    this.limitBytes = this.budgetBytes;
     this.chunkBytes = (int) Math.min(ChunkSize.USUAL, this.budgetBytes / 8);
     long chunksMax = this.budgetBytes / chunkBytes + 1;
     this.ring = new Chunk[Integer.highestOneBit((int) Math.min(chunksMax, 1 << 22)) * 2];
@@ -177,7 +184,19 @@ public final class ValueCache implements AutoCloseable {
 
   /** Whether the cache cannot grow by another array. */
   public synchronized boolean isFull() {
-    return chunkBytesHeld + chunkBytes + slots.bytes() > budgetBytes;
+    return chunkBytesHeld + chunkBytes + slots.bytes() > limitBytes;
+  }
+
+  /** Leaves {@code bytes} of the budget to others, in place of the amount yielded before. */
+  public synchronized void yieldBytes(long bytes) {
+    limitBytes = Math.max(budgetBytes / 8, budgetBytes - bytes);
+    dropToLimit(slots);
+  }
+
+  private void dropToLimit(CacheSlots table) {
+    while (chunks > 1 && chunkBytesHeld + table.bytes() > limitBytes) {
+      dropOldest().data = DROPPED;
+    }
   }
 
   private boolean isPresent(long main, int sub) {
@@ -264,7 +283,7 @@ public final class ValueCache implements AutoCloseable {
     long bytes = chunkBytesHeld + capacity;
     // An eighth more than the demand, because records do not fill their arrays to the end.
     boolean isOfUse = bytes <= UNREAD_BYTES_MAX || chunkBytesHeld <= demandBytes + demandBytes / 8;
-    return isOfUse && bytes + slots.bytes() <= budgetBytes;
+    return isOfUse && bytes + slots.bytes() <= limitBytes;
   }
 
   /** Removes the oldest chunk from the cache; table entries that point to it become invalid. */
@@ -295,9 +314,7 @@ public final class ValueCache implements AutoCloseable {
       table.clear();
     } else {
       table = new CacheSlots(arena, count);
-      while (chunks > 1 && chunkBytesHeld + table.bytes() > budgetBytes) {
-        dropOldest().data = DROPPED;
-      }
+      dropToLimit(table);
     }
     for (int i = 0; i < chunks; i++) {
       Chunk chunk = chunk(numberAt(i));

@@ -6,6 +6,7 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
@@ -15,21 +16,29 @@ import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The watch stream of one client, from its opening to its end. {@link StreamRequests} handles its
  * requests, {@link StreamDelivery} produces its messages.
  *
+ * <p>The stream, its watchers and its queued requests and responses are charged to the caller's
+ * memory account. A watcher for which the account has no room is refused.
+ *
  * <p><b>Threads.</b> One at a time, the stream's own, except for {@link #end}, {@link #nextTick}
  * and the queries at the end. Other threads reach the stream through the {@link StreamInbox}.
  */
 @OnLane("caller")
 final class ClientStream implements WatchStream {
+  /** The objects of a stream without watchers. */
+  private static final int STREAM_BYTES = 1024;
+
   private final WatchHub hub;
   private final Caller caller;
   private final StreamInbox inbox;
-  private final RequestOrder order = new RequestOrder();
+  private final MemoryCharge charge;
+  private final RequestOrder order;
   private final StreamDelivery delivery;
   private final StreamRequests requests;
 
@@ -47,12 +56,15 @@ final class ClientStream implements WatchStream {
       Callers callers,
       HistoryReader historyReader,
       CatchUp catchUp,
-      BatchBuilder builder,
+      Supplier<BatchBuilder> builders,
       Caller caller,
       Runnable wake) {
     this.hub = hub;
     this.caller = caller;
-    this.inbox = new StreamInbox(statePublisher, wake);
+    this.charge = caller.call().memory().newCharge();
+    charge.add(STREAM_BYTES);
+    this.order = new RequestOrder(charge);
+    this.inbox = new StreamInbox(statePublisher, charge, wake);
     WatchRights rights = new WatchRights(callers, caller);
     this.delivery =
         new StreamDelivery(
@@ -61,7 +73,7 @@ final class ClientStream implements WatchStream {
             memberStatus,
             historyReader,
             catchUp,
-            builder,
+            builders,
             inbox,
             order,
             rights);
@@ -72,7 +84,15 @@ final class ClientStream implements WatchStream {
 
   @Override
   public void create(WatchRequest request) {
-    inOrder(() -> requests.create(request));
+    if (closed) {
+      return;
+    }
+    if (charge.tryAdd(Watcher.bytesFor(request))) {
+      WatchRequest kept = Watcher.compact(request);
+      inOrder(() -> requests.create(kept));
+    } else {
+      inOrder(() -> requests.refuse(new Reason.ClientMemoryExhausted()));
+    }
   }
 
   @Override
@@ -128,6 +148,7 @@ final class ClientStream implements WatchStream {
     inbox.close();
     delivery.close();
     order.clear();
+    charge.close();
     Scheduler.Cancellable tick = nextTick;
     if (tick != null) {
       tick.cancel();
@@ -139,6 +160,10 @@ final class ClientStream implements WatchStream {
 
   StreamInbox inbox() {
     return inbox;
+  }
+
+  MemoryCharge charge() {
+    return charge;
   }
 
   /** Ends the stream for {@code reason}. */

@@ -3,6 +3,7 @@ package io.cairn.kernel.watch;
 
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchMessage;
@@ -21,6 +22,9 @@ final class RequestOrder {
   /** The bound of waiting requests and of waiting responses; a client beyond it is cut off. */
   static final int WAITING_MAX = 16_384;
 
+  /** The memory of a waiting request or response. */
+  private static final int WAITING_BYTES = 96;
+
   /** Continues a request when its caller is known. */
   interface Identified {
     /** Continues as {@code identity}. */
@@ -30,11 +34,16 @@ final class RequestOrder {
     void refused(Reason reason);
   }
 
+  private final MemoryCharge charge;
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
   private final ArrayDeque<WatchMessage> responses = new ArrayDeque<>();
   private @Nullable CompletableFuture<Identity> awaited;
   private @Nullable Identified then;
   private boolean paused;
+
+  RequestOrder(MemoryCharge charge) {
+    this.charge = charge;
+  }
 
   /** Runs {@code request} after the ones before it. */
   void inOrder(Runnable request) {
@@ -42,6 +51,7 @@ final class RequestOrder {
       request.run();
     } else {
       held.add(request);
+      charge.add(WAITING_BYTES);
     }
   }
 
@@ -52,10 +62,15 @@ final class RequestOrder {
 
   void respond(WatchMessage response) {
     responses.add(response);
+    charge.add(WAITING_BYTES);
   }
 
   @Nullable WatchMessage nextResponse() {
-    return responses.poll();
+    WatchMessage response = responses.poll();
+    if (response != null) {
+      charge.add(-WAITING_BYTES);
+    }
+    return response;
   }
 
   /** Makes further requests wait for {@link #resume}. */
@@ -94,6 +109,7 @@ final class RequestOrder {
 
   private void runHeld() {
     while (awaited == null && !paused && !held.isEmpty()) {
+      charge.add(-WAITING_BYTES);
       held.remove().run();
     }
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,10 @@ final class StreamDelivery {
   private final MemberStatus memberStatus;
   private final HistoryReader historyReader;
   private final CatchUp catchUp;
-  private final BatchBuilder builder;
+
+  /** A builder per response, because an idle stream must not keep the arrays of its last events. */
+  private final Supplier<BatchBuilder> builders;
+
   private final StreamInbox inbox;
   private final RequestOrder order;
   private final WatchRights rights;
@@ -68,7 +72,7 @@ final class StreamDelivery {
       MemberStatus memberStatus,
       HistoryReader historyReader,
       CatchUp catchUp,
-      BatchBuilder builder,
+      Supplier<BatchBuilder> builders,
       StreamInbox inbox,
       RequestOrder order,
       WatchRights rights) {
@@ -77,7 +81,7 @@ final class StreamDelivery {
     this.memberStatus = memberStatus;
     this.historyReader = historyReader;
     this.catchUp = catchUp;
-    this.builder = builder;
+    this.builders = builders;
     this.inbox = inbox;
     this.order = order;
     this.rights = rights;
@@ -123,6 +127,7 @@ final class StreamDelivery {
   void close() {
     watchers.values().forEach(this::remove);
     watchers.clear();
+    latest = null;
   }
 
   private void remove(Watcher watcher) {
@@ -143,6 +148,10 @@ final class StreamDelivery {
    * @throws StoreException if the caller has lost all its rights
    */
   @Nullable WatchMessage next() {
+    // Only this thread sets the flag. The keys of a cancelled watcher are not charged any more.
+    if (latest != null && latest.watcher().gone) {
+      latest = null;
+    }
     for (int visited = 0; visited < Scale.count(IDLE_WATCHERS_MAX); visited++) {
       if (inbox.isSignalled()) {
         takeSignals();
@@ -237,12 +246,12 @@ final class StreamDelivery {
       }
     } else if (watcher.watchesEverything) {
       long to = Math.min(statePublisher.state().revision(), limit);
-      watchBatch = historyReader.inMemory(watcher, to, builder);
+      watchBatch = historyReader.inMemory(watcher, to, builders.get());
     } else if (watcher.next <= stock.to()) {
       boolean here = stock.to() - watcher.next < Scale.count(REVISIONS_HERE_MAX);
-      watchBatch = here ? historyReader.inMemory(watcher, stock.to(), builder) : null;
+      watchBatch = here ? historyReader.inMemory(watcher, stock.to(), builders.get()) : null;
     } else if (stock.noted().length > 0) {
-      watchBatch = historyReader.inMemory(watcher, stock.noted(), builder);
+      watchBatch = historyReader.inMemory(watcher, stock.noted(), builders.get());
     } else {
       watchBatch = WatchBatch.nothing(watcher.next);
     }

@@ -3,6 +3,7 @@ package io.cairn.kernel.watch;
 
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.memory.MemoryCharge;
 import java.util.ArrayDeque;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class StreamInbox {
   record Backlog(int slowWatchers, long revisions) {}
 
   private final StatePublisher statePublisher;
+  private final MemoryCharge charge;
   private final Runnable wake;
 
   private final Object lock = new Object();
@@ -56,7 +58,8 @@ final class StreamInbox {
   // The watchers that the catch-up lane has, or will get; they are not in the queue.
   private int left;
 
-  StreamInbox(StatePublisher statePublisher, Runnable wake) {
+  StreamInbox(StatePublisher statePublisher, MemoryCharge charge, Runnable wake) {
+    this.charge = charge;
     this.statePublisher = statePublisher;
     this.wake = wake;
   }
@@ -72,6 +75,7 @@ final class StreamInbox {
       Watcher watcher = ready.poll();
       if (watcher != null) {
         watcher.queued = false;
+        releaseIfUnused(watcher);
       } else if (!isSignalled()) {
         woken = false;
       }
@@ -222,6 +226,8 @@ final class StreamInbox {
       boolean wasFetching = watcher.fetching || watcher.fetched != null;
       left -= watcher.fetching && !watcher.gone ? 1 : 0;
       watcher.gone = true;
+      watcher.clearNoted();
+      releaseIfUnused(watcher);
       watcher.fetched = null;
       if (isFetching(watcher)) {
         fetching = null;
@@ -385,6 +391,13 @@ final class StreamInbox {
   @SuppressWarnings("ReferenceEquality") // Watchers are compared by identity.
   private boolean isFetching(Watcher watcher) {
     return fetching == watcher;
+  }
+
+  /** A cancelled watcher stays in memory until it has left the queue. */
+  private void releaseIfUnused(Watcher watcher) {
+    if (watcher.gone && !watcher.queued) {
+      charge.add(-watcher.chargedBytes);
+    }
   }
 
   private void enqueueLocked(Watcher watcher) {

@@ -53,10 +53,13 @@ final class StreamRequests {
     this.rights = rights;
   }
 
-  /** Creates a watcher; with access control, after the caller has been authenticated. */
+  /**
+   * Creates a watcher; with access control, after the caller has been authenticated. The stream has
+   * charged the memory of the watcher already, and a refusal releases it.
+   */
   void create(WatchRequest request) {
     if (request.startRevision() < 0) {
-      refuse(new Reason.Compacted(0));
+      refuse(request, new Reason.Compacted(0));
       return;
     }
     AccessView view = callers.view();
@@ -82,7 +85,7 @@ final class StreamRequests {
 
           @Override
           public void refused(Reason reason) {
-            refuse(reason);
+            refuse(request, reason);
           }
         });
     CompletionStage<Identity> stage = identity;
@@ -94,7 +97,7 @@ final class StreamRequests {
     Access read = new Access.Read(rangeOf(request));
     Reason denied = view.enabled() ? view.check(identity, read) : null;
     if (denied != null) {
-      refuse(denied);
+      refuse(request, denied);
     } else {
       rights.identified(identity);
       createNow(request);
@@ -104,7 +107,7 @@ final class StreamRequests {
   private void createNow(WatchRequest request) {
     KeyRange range = rangeOf(request);
     if (range.isVoid()) {
-      refuse(new Reason.WatchRangeEmpty());
+      refuse(request, new Reason.WatchRangeEmpty());
       return;
     }
     long id = request.watchId();
@@ -114,7 +117,7 @@ final class StreamRequests {
       }
       id = nextId++;
     } else if (delivery.hasWatcher(id)) {
-      refuse(new Reason.WatchIdDuplicate());
+      refuse(request, new Reason.WatchIdDuplicate());
       return;
     }
     Watcher watcher = new Watcher(stream, id, range, request);
@@ -130,7 +133,7 @@ final class StreamRequests {
   /** The range to watch. An empty key stands for the smallest one, also for permissions. */
   private static KeyRange rangeOf(WatchRequest request) {
     Bytes key = request.key().isEmpty() ? KeyRange.ZERO : request.key();
-    return Watcher.compact(key, request.rangeEnd());
+    return new KeyRange(key, request.rangeEnd());
   }
 
   /** Cancels a watcher; without a response if there is none with that id, as in etcd. */
@@ -140,7 +143,13 @@ final class StreamRequests {
     }
   }
 
-  private void refuse(Reason reason) {
+  private void refuse(WatchRequest request, Reason reason) {
+    stream.charge().add(-Watcher.bytesFor(request));
+    refuse(reason);
+  }
+
+  /** Responds that a watcher was not created. */
+  void refuse(Reason reason) {
     order.respond(new WatchMessage.Refused(header(), reason));
   }
 

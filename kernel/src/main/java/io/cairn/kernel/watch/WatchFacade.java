@@ -107,10 +107,11 @@ public final class WatchFacade implements WatchService, AutoCloseable {
             callers,
             historyReader,
             catchUp,
-            builder(false, Scale.count(RECORDS_PER_RESPONSE)),
+            () -> builder(false, Scale.count(RECORDS_PER_RESPONSE)),
             caller,
             wake);
     if (!hub.open(stream)) {
+      stream.charge().close();
       throw new StoreException(new Reason.Stopped());
     }
     return stream;

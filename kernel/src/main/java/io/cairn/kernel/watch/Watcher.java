@@ -2,7 +2,6 @@
 package io.cairn.kernel.watch;
 
 import io.cairn.spi.environment.Scale;
-import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.WatchRequest;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything below {@link #next} has been sent. While {@code next < liveFrom} the watcher is
  * catching up, and the revisions between the two are searched. From {@link #liveFrom} on, the apply
  * lane notes the numbers of the revisions that have events for it. It notes at most {@link
- * #NOTED_MAX}; beyond that the numbers are dropped and the watcher catches up again. For a watcher
- * of everything no numbers are noted: every published revision has events for it.
+ * #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the numbers are
+ * dropped and the watcher catches up again. For a watcher of everything no numbers are noted: every
+ * published revision has events for it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
  */
@@ -22,7 +22,12 @@ final class Watcher {
   /** How many revisions may be noted; etcd queues as many responses. */
   static final int NOTED_MAX = 128;
 
+  /** The objects of a watcher and its entries in the registries, without its keys. */
+  private static final int WATCHER_BYTES = 448;
+
+  /** An array of this length is part of {@link #WATCHER_BYTES}. */
   private static final int NOTED_MIN = 4;
+
   static final long[] NOTHING_NOTED = {};
 
   /** Watchers with equal selections get the same events. */
@@ -37,6 +42,9 @@ final class Watcher {
   final boolean fragment;
   final long startRevision;
   final Selection selection;
+
+  /** The memory that was charged when the watcher was requested. */
+  final int chargedBytes;
 
   /** Guarded by the hub's lock: the watcher's place in its group. */
   int groupSlot;
@@ -92,6 +100,26 @@ final class Watcher {
     this.fragment = request.fragment();
     this.selection = new Selection(range, request.noPut(), request.noDelete(), prevKv);
     this.startRevision = request.startRevision();
+    this.chargedBytes = bytesFor(request);
+  }
+
+  /** The memory of the watcher that {@code request} creates. */
+  static int bytesFor(WatchRequest request) {
+    return WATCHER_BYTES + request.key().length() + request.rangeEnd().length();
+  }
+
+  /** A copy of {@code request} that does not keep the message from which it was decoded. */
+  static WatchRequest compact(WatchRequest request) {
+    return new WatchRequest(
+        request.key().compact(),
+        request.rangeEnd().compact(),
+        request.startRevision(),
+        request.progressNotify(),
+        request.noPut(),
+        request.noDelete(),
+        request.prevKv(),
+        request.watchId(),
+        request.fragment());
   }
 
   /** Whether every event is sent in the form that the recent log has. */
@@ -121,13 +149,10 @@ final class Watcher {
       return false;
     }
     newestNoted = revision;
-    if (notedCount == Scale.count(NOTED_MAX)) {
+    if (notedCount == Scale.count(NOTED_MAX) || (notedCount == noted.length && !tryGrow())) {
       forgottenFrom = notedAt(0);
       clearNoted();
       return true;
-    }
-    if (notedCount == noted.length) {
-      grow();
     }
     noted[(notedFirst + notedCount++) & (noted.length - 1)] = revision;
     return true;
@@ -217,25 +242,25 @@ final class Watcher {
   }
 
   /** A watcher without noted revisions holds no large array. */
-  private void clearNoted() {
+  void clearNoted() {
     notedFirst = 0;
     notedCount = 0;
     if (noted.length > NOTED_MIN) {
+      stream.charge().add((long) (NOTED_MIN - noted.length) * Long.BYTES);
       noted = NOTHING_NOTED;
     }
   }
 
-  private void grow() {
+  private boolean tryGrow() {
+    if (noted.length >= NOTED_MIN && !stream.charge().tryAdd((long) noted.length * Long.BYTES)) {
+      return false;
+    }
     long[] larger = new long[Math.max(NOTED_MIN, 2 * noted.length)];
     for (int i = 0; i < notedCount; i++) {
       larger[i] = notedAt(i);
     }
     noted = larger;
     notedFirst = 0;
-  }
-
-  /** A range that does not reference the array of a request. */
-  static KeyRange compact(Bytes key, Bytes end) {
-    return new KeyRange(key.compact(), end.compact());
+    return true;
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,25 @@ final class ValueCacheTest {
     byte[] record = new byte[random.nextInt(lengthMax)];
     Arrays.fill(record, (byte) (main * 7 + sub));
     return Bytes.of(record);
+  }
+
+  @Test
+  void shrinksWhileItYieldsAndGrowsAgainAfterwards() {
+    try (ValueCache cache = new ValueCache(1 << 20)) {
+      Runnable fill =
+          () -> IntStream.range(0, 4000).forEach(i -> cache.insert(i, 0, record(i, 0, 2000)));
+      fill.run();
+
+      cache.yieldBytes(1 << 19);
+
+      assertThat(cache.bytes()).isBetween(1L << 18, 1L << 19);
+      assertThat(cache.find(3999, 0)).isEqualTo(record(3999, 0, 2000));
+      fill.run();
+      assertThat(cache.bytes()).isLessThanOrEqualTo(1 << 19);
+      cache.yieldBytes(0);
+      fill.run();
+      assertThat(cache.bytes()).isGreaterThan(3 << 18);
+    }
   }
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")

@@ -7,6 +7,9 @@ import java.util.concurrent.CompletionStage;
 /** Keys and values (V6-V10). */
 @ThreadSafe
 public interface KvService {
+  /** The default of {@link #txnElementsMax}. */
+  int TXN_ELEMENTS_MAX = 65_536;
+
   /** Reads a range. */
   CompletionStage<RangeResult> range(Caller caller, RangeRequest request);
 
@@ -30,6 +33,15 @@ public interface KvService {
 
   /** Executes a transaction. */
   CompletionStage<TxnResult> txn(Caller caller, TxnRequest request);
+
+  /**
+   * The most comparisons and operations that a transaction may have in all, nested ones included.
+   * Each takes two bytes on the wire and more than a hundred in memory, so a transport stops
+   * decoding at this number and responds with {@link Reason.TooManyOperations}.
+   */
+  default int txnElementsMax() {
+    return TXN_ELEMENTS_MAX;
+  }
 
   /** Compacts the history. */
   CompletionStage<HeaderResult> compact(Caller caller, CompactRequest request);

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.coordination;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.StoreService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until a contender is the oldest. It watches the next older key, and searches again when
+ * that key is deleted.
+ *
+ * <p>The steps are not chained into one future, so the memory of a wait does not grow with the
+ * number of contenders that leave before it ends.
+ */
+@OnLane("executor of the call")
+final class PredecessorWait {
+  private final StoreService store;
+  private final Caller caller;
+  private final Contenders.Place place;
+  private final CompletableFuture<Void> isOldest = new CompletableFuture<>();
+  private @Nullable KeyChanges deletions;
+
+  PredecessorWait(StoreService store, Caller caller, Contenders.Place place) {
+    this.store = store;
+    this.caller = caller;
+    this.place = place;
+  }
+
+  /** Begins to wait, on any thread. The result stays incomplete if the call ends first. */
+  CompletionStage<Void> start() {
+    caller.call().onEnd(this::stopWatching);
+    search();
+    return isOldest;
+  }
+
+  private void search() {
+    after(store.kv().range(caller, Contenders.predecessor(place)), this::watch);
+  }
+
+  private void watch(RangeResult found) {
+    if (found.kvs().isEmpty()) {
+      isOldest.complete(null);
+      return;
+    }
+    KeyRange key = KeyRange.single(KeyValueFormat.key(found.kvs().getFirst()));
+    deletions = KeyChanges.ofDeletions(store.watch(), caller, key, found.header().revision() + 1);
+    after(
+        deletions.next(),
+        _ -> {
+          stopWatching();
+          search();
+        });
+  }
+
+  private <T> void after(CompletionStage<T> step, Consumer<T> next) {
+    var _ =
+        step.thenAcceptAsync(
+                result -> {
+                  if (!caller.call().ended()) {
+                    next.accept(result);
+                  }
+                },
+                caller.call().executor())
+            .exceptionally(failure -> {
+              isOldest.completeExceptionally(failure);
+              return null;
+            });
+  }
+
+  private void stopWatching() {
+    if (deletions != null) {
+      deletions.close();
+      deletions = null;
+    }
+  }
+}
