@@ -98,6 +98,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jose4j.version>0.9.7</jose4j.version>
@@ -300,6 +301,11 @@
       </dependency>
 
       <!-- What modules name. -->
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp</artifactId>

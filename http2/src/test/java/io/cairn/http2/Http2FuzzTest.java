@@ -127,7 +127,7 @@ final class Http2FuzzTest {
     return server.requests;
   }
 
-  private static byte[] conversation(List<byte[]> bodies, Random random) {
+  static byte[] conversation(List<byte[]> bodies, Random random) {
     List<Frame> frames = new ArrayList<>(List.of(Frame.setting(Frames.INITIAL_WINDOW_SIZE, 9)));
     for (int i = 0; i < STREAMS; i++) {
       int stream = 2 * i + 1;
@@ -166,7 +166,7 @@ final class Http2FuzzTest {
     return pieces;
   }
 
-  private static List<byte[]> bodies(Random random, int bytesMax) {
+  static List<byte[]> bodies(Random random, int bytesMax) {
     return Stream.generate(() -> bytes(random, random.nextInt(bytesMax))).limit(STREAMS).toList();
   }
 

@@ -151,7 +151,7 @@ final class RequestFuzzTest {
   }
 
   /** Whether both parsers accept; fails unless they agree. */
-  private static boolean agree(Row row, byte[] message) {
+  static boolean agree(Row row, byte[] message) {
     // Off the start of its array, so that offsets are tested too.
     byte[] shifted = new byte[message.length + 3];
     System.arraycopy(message, 0, shifted, 2, message.length);

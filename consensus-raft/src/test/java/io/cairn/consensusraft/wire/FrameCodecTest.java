@@ -28,7 +28,7 @@ final class FrameCodecTest {
   private static final long INCARNATION = -3;
   private static final FrameCodec.Sender SENDER = new FrameCodec.Sender(FROM, INCARNATION, 4, 99);
 
-  private static PeerMessage random(Random dice) {
+  static PeerMessage random(Random dice) {
     Header header = new Header(FROM, TO, number(dice), INCARNATION);
     return switch (dice.nextInt(14)) {
       case 0 ->

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The class that Jazzer calls. It passes each input to a target and bounds what the target
+ * allocates.
+ *
+ * <p>A target is a class with two static methods: {@code List<byte[]> seeds()} generates the first
+ * inputs, and {@code void check(byte[])} throws if the parser mishandles an input.
+ */
+public final class FuzzDriver {
+  static final String TARGET_PROPERTY = "cairn.fuzz.target";
+
+  /** The directory of inputs, within the working directory. */
+  static final String CORPUS = "corpus";
+
+  /** Inputs have at most 4 KiB, so only a parser that trusts a length or a count gets this far. */
+  private static final long ALLOCATED_BYTES_MAX = 64 << 20;
+
+  private static final ThreadMXBean THREADS =
+      ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+  private static final MethodHandle CHECK = find("check", void.class, byte[].class);
+
+  private FuzzDriver() {}
+
+  /** Writes the target's seeds into the corpus, before Jazzer reads it. */
+  public static void fuzzerInitialize() throws Throwable {
+    List<?> seeds = (List<?>) find("seeds", List.class).invoke();
+    for (int i = 0; i < seeds.size(); i++) {
+      Files.write(Path.of(CORPUS, "seed-" + i), (byte[]) seeds.get(i));
+    }
+  }
+
+  /** Checks one input. */
+  public static void fuzzerTestOneInput(byte[] input) throws Throwable {
+    // Loading and instrumenting a class allocates too, but not in a second run.
+    if (allocatedBy(input) > ALLOCATED_BYTES_MAX) {
+      assertThat(allocatedBy(input)).as("allocated bytes").isLessThanOrEqualTo(ALLOCATED_BYTES_MAX);
+    }
+  }
+
+  private static long allocatedBy(byte[] input) throws Throwable {
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    CHECK.invokeExact(input);
+    return THREADS.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  private static MethodHandle find(String name, Class<?> result, Class<?>... parameters) {
+    try {
+      Class<?> target = Class.forName(System.getProperty(TARGET_PROPERTY));
+      return MethodHandles.privateLookupIn(target, MethodHandles.lookup())
+          .findStatic(target, name, MethodType.methodType(result, parameters));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException("the fuzz target has no method '" + name + "'", e);
+    }
+  }
+}
