@@ -97,7 +97,6 @@
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
-    <japicmp.version>0.27.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
@@ -305,22 +304,6 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp</artifactId>
-        <version>${japicmp.version}</version>
-        <exclusions>
-          <!-- Only its XML reports need it. -->
-          <exclusion>
-            <groupId>jakarta.xml.bind</groupId>
-            <artifactId>jakarta.xml.bind-api</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>org.glassfish.jaxb</groupId>
-            <artifactId>jaxb-runtime</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.dagger</groupId>

@@ -50,7 +50,7 @@ final class ArchitectureMapTest {
 
   @Test
   void missingModulesLanesLocksAndTypesAreReported() throws IOException {
-    plant("pom.xml", "");
+    plant("pom.xml", "<packaging>pom</packaging><module>kernel</module><module>auth</module>");
     plant("kernel/pom.xml", "");
     plant("auth/pom.xml", "");
     plant("auth/src/main/java/Auth.java", "");

@@ -1,43 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tidy;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.classfile.Attribute;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassFileElement;
-import java.lang.classfile.ClassModel;
-import java.lang.classfile.CodeModel;
-import java.lang.classfile.FieldModel;
-import java.lang.classfile.FieldTransform;
-import java.lang.classfile.MethodModel;
-import java.lang.classfile.MethodTransform;
-import java.lang.classfile.attribute.ExceptionsAttribute;
-import java.lang.classfile.attribute.InnerClassesAttribute;
-import java.lang.classfile.attribute.PermittedSubclassesAttribute;
-import java.lang.classfile.attribute.SignatureAttribute;
-import java.lang.reflect.AccessFlag;
-import java.time.LocalDateTime;
-import java.util.Collections;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.JavaFileObject.Kind;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
-/** The classes that other people's programs are compiled against, reduced to their signatures. */
+/** The classes that other people's programs are compiled against. */
 final class PublishedApi {
-  /** With the packages below them. */
+  /** Every public class in these packages and their subpackages. */
   private static final List<String> PACKAGES =
       List.of(
           "io.cairn.conformancetests",
@@ -45,24 +27,31 @@ final class PublishedApi {
           "io.cairn.simulator.suite",
           "io.cairn.spi");
 
-  private static final Set<String> CLASSES =
-      Set.of(
+  /** Single classes, with their nested classes. */
+  private static final List<String> CLASSES =
+      List.of(
+          "io.cairn.backendlmdb.LmdbBackend",
+          "io.cairn.backendmemory.MemoryBackend",
+          "io.cairn.backendrocksdb.RocksDbBackend",
+          "io.cairn.backendsqlite.SqliteBackend",
+          "io.cairn.consensusraft.runtime.RaftConsensus",
           "io.cairn.distribution.EmbeddedServer",
+          "io.cairn.distribution.KeyWatch",
           "io.cairn.distribution.Main",
-          "io.cairn.distribution.Main$Assembly",
           "io.cairn.distribution.Server",
           "io.cairn.distribution.StartException",
           "io.cairn.distribution.config.ConfigException",
           "io.cairn.simulator.parts.Parts");
 
   /**
-   * Programs name these and call nothing of them: Dagger modules, in whose methods internal types
-   * stand, and the configuration, which is handed from one method to another.
+   * Programs name these classes but call none of their methods: Dagger modules, whose methods use
+   * internal types, and the configuration, which a program only passes on.
    */
-  private static final Set<String> NAMES =
-      Set.of(
+  private static final List<String> NAMES =
+      List.of(
           "io.cairn.apigrpc.GrpcTransportModule",
           "io.cairn.apihttp.HttpApiModule",
+          "io.cairn.authrbac.RbacModule",
           "io.cairn.backendlmdb.LmdbBackendModule",
           "io.cairn.backendmemory.MemoryBackendModule",
           "io.cairn.backendrocksdb.RocksDbBackendModule",
@@ -71,100 +60,69 @@ final class PublishedApi {
           "io.cairn.consensusraft.runtime.RaftConsensusModule",
           "io.cairn.distribution.DropInModule",
           "io.cairn.distribution.EnvironmentModule",
+          "io.cairn.distribution.HttpModule",
           "io.cairn.distribution.config.ServerConfig",
-          "io.cairn.networkgrpc.GrpcPeerNetworkModule");
+          "io.cairn.networkgrpc.GrpcPeerNetworkModule",
+          "io.cairn.tls.TlsModule");
 
-  private static final Set<AccessFlag> VISIBLE = Set.of(AccessFlag.PUBLIC, AccessFlag.PROTECTED);
+  /** Dagger generates classes with these names. */
+  private static final Pattern GENERATED = Pattern.compile(".*(\\.Dagger|_).*");
 
   private PublishedApi() {}
 
-  /** A jar of the signatures that this build offers, with equal bytes for equal signatures. */
-  static byte[] ofThisBuild() {
-    SortedMap<String, byte[]> classes = new TreeMap<>();
+  /** The {@linkplain Signatures signatures} that this build offers. */
+  static SortedSet<String> ofThisBuild() {
+    return of(PACKAGES, CLASSES, NAMES);
+  }
+
+  /**
+   * The signatures of packages, of classes, and of classes without their members.
+   *
+   * @throws IllegalArgumentException if a package or class is not on the class path
+   */
+  static SortedSet<String> of(List<String> packages, List<String> classes, List<String> names) {
+    SortedSet<String> signatures = new TreeSet<>();
+    Stream.concat(
+            packages.stream().flatMap(PublishedApi::topLevelClasses),
+            classes.stream().map(PublishedApi::requirePublic))
+        .forEach(type -> signatures.addAll(Signatures.of(type)));
+    names.forEach(name -> signatures.add(Signatures.declaration(requirePublic(name))));
+    return signatures;
+  }
+
+  private static Stream<Class<?>> topLevelClasses(String packageName) {
+    List<String> names = new ArrayList<>();
     try (JavaFileManager files =
         ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null)) {
-      for (String folder : packages()) {
-        boolean whole = PACKAGES.contains(folder);
-        for (JavaFileObject file :
-            files.list(StandardLocation.CLASS_PATH, folder, Set.of(Kind.CLASS), whole)) {
-          String name = files.inferBinaryName(StandardLocation.CLASS_PATH, file);
-          if (whole || CLASSES.contains(name) || NAMES.contains(name)) {
-            try (InputStream content = file.openInputStream()) {
-              ClassModel type = ClassFile.of().parse(content.readAllBytes());
-              if (type.flags().has(AccessFlag.PUBLIC)) {
-                classes.put(name, signatures(type, NAMES.contains(name)));
-              }
-            }
-          }
-        }
+      for (JavaFileObject file :
+          files.list(StandardLocation.CLASS_PATH, packageName, Set.of(Kind.CLASS), true)) {
+        names.add(files.inferBinaryName(StandardLocation.CLASS_PATH, file));
       }
-      return jar(classes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static Set<String> packages() {
-    Set<String> found = new TreeSet<>(PACKAGES);
-    for (Set<String> names : List.of(CLASSES, NAMES)) {
-      names.forEach(name -> found.add(name.substring(0, name.lastIndexOf('.'))));
+    if (names.isEmpty()) {
+      throw new IllegalArgumentException("the published package " + packageName + " is missing");
     }
-    return found;
+    return names.stream()
+        .filter(name -> !name.contains("$") && !GENERATED.matcher(name).matches())
+        .<Class<?>>map(PublishedApi::load)
+        .filter(type -> Modifier.isPublic(type.getModifiers()));
   }
 
-  private static byte[] signatures(ClassModel type, boolean nameOnly) {
-    return ClassFile.of(ClassFile.ConstantPoolSharingOption.NEW_POOL)
-        .transformClass(
-            type,
-            (target, element) -> {
-              switch (element) {
-                case MethodModel method -> {
-                  if (!nameOnly && isVisible(method.flags().flags())) {
-                    target.transformMethod(
-                        method, MethodTransform.dropping(PublishedApi::isDetail));
-                  }
-                }
-                case FieldModel field -> {
-                  if (!nameOnly && isVisible(field.flags().flags())) {
-                    target.transformField(field, FieldTransform.dropping(PublishedApi::isDetail));
-                  }
-                }
-                default -> {
-                  if (!isDetail(element)) {
-                    target.with(element);
-                  }
-                }
-              }
-            });
-  }
-
-  private static boolean isVisible(Set<AccessFlag> flags) {
-    return !Collections.disjoint(flags, VISIBLE) && !flags.contains(AccessFlag.SYNTHETIC);
-  }
-
-  /** Neither code nor what only debuggers, the JVM or other checks read. */
-  private static boolean isDetail(ClassFileElement element) {
-    return switch (element) {
-      case ExceptionsAttribute _,
-          InnerClassesAttribute _,
-          PermittedSubclassesAttribute _,
-          SignatureAttribute _ ->
-          false;
-      case Attribute<?> _, CodeModel _ -> true;
-      default -> false;
-    };
-  }
-
-  static byte[] jar(SortedMap<String, byte[]> classes) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (ZipOutputStream jar = new ZipOutputStream(bytes)) {
-      for (Map.Entry<String, byte[]> type : classes.entrySet()) {
-        ZipEntry entry = new ZipEntry(type.getKey().replace('.', '/') + ".class");
-        entry.setTimeLocal(LocalDateTime.of(2026, 1, 1, 0, 0));
-        jar.putNextEntry(entry);
-        jar.write(type.getValue());
-      }
+  private static Class<?> requirePublic(String name) {
+    Class<?> type = load(name);
+    if (!Modifier.isPublic(type.getModifiers())) {
+      throw new IllegalArgumentException("the published class " + name + " is not public");
     }
-    return bytes.toByteArray();
+    return type;
+  }
+
+  private static Class<?> load(String name) {
+    try {
+      return Class.forName(name, false, PublishedApi.class.getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new IllegalArgumentException("the published class " + name + " is missing", e);
+    }
   }
 }

@@ -11,11 +11,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The source files, without the output of the build and Git's files. */
 final class SourceTree {
   private static final Set<String> NOT_OURS = Set.of("target", ".git", ".idea", "node_modules");
+  private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
 
   private final Path root;
 
@@ -38,17 +40,19 @@ final class SourceTree {
     return root;
   }
 
-  /** The folders of the modules that have code. */
+  /** The directories of the modules with code that the POMs list, except for the examples. */
   List<Path> modules() {
-    try (Stream<Path> children = Files.list(root)) {
-      return children
-          .filter(child -> Files.exists(child.resolve("pom.xml")))
-          .filter(child -> Files.isDirectory(child.resolve("src")))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return modulesOf(root)
+        .filter(module -> !module.startsWith(root.resolve("examples")))
+        .sorted()
+        .toList();
+  }
+
+  private static Stream<Path> modulesOf(Path directory) {
+    String pom = read(directory.resolve("pom.xml")).replaceAll("(?s)<!--.*?-->", "");
+    return pom.contains("<packaging>pom</packaging>")
+        ? MODULE.matcher(pom).results().flatMap(m -> modulesOf(directory.resolve(m.group(1))))
+        : Stream.of(directory);
   }
 
   /** All files with one of the endings, sorted. */
