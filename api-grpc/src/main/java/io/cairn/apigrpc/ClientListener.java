@@ -76,7 +76,7 @@ final class ClientListener {
         listener,
         connection -> {
           ConnectionMemory.open(connection, memory, fixedBytes);
-          return gate.before(served, address.security());
+          return gate.before(served, address.security(), ConnectionMemory.of(connection));
         });
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.grpctls;
 
+import io.cairn.spi.memory.MemoryCharge;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -22,12 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Executor {
   private final HandshakeThreads threads;
+  private final MemoryCharge memory;
   private @Nullable ChannelHandlerContext context;
   private int running;
   private boolean hasSucceeded;
   private boolean hasInputEnded;
 
-  HandshakeSteps(HandshakeThreads threads) {
+  /** Adds the input to {@code memory}, and releases that when the handshake has succeeded. */
+  HandshakeSteps(HandshakeThreads threads, MemoryCharge memory) {
+    this.memory = memory;
     this.threads = threads;
   }
 
@@ -39,27 +44,46 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
   @Override
   public void execute(Runnable step) {
     ChannelHandlerContext connection = context();
-    if (hasSucceeded) {
-      threads.execute(connection.channel(), step);
-      return;
+    boolean isOfFirstHandshake = !hasSucceeded;
+    if (isOfFirstHandshake) {
+      running++;
+      allowHalfClosure(true);
     }
-    running++;
-    allowHalfClosure(true);
+    ReadLimit limit = new ReadLimit();
+    connection.pipeline().addFirst(limit);
+    Runnable afterwards =
+        () -> {
+          if (connection.pipeline().context(limit) != null) {
+            connection.pipeline().remove(limit);
+          }
+          if (isOfFirstHandshake) {
+            ended();
+          }
+        };
     threads.execute(
         connection.channel(),
         () -> {
           step.run(); // Reports its own failure, and queues the rest of the handshake first.
           try {
-            connection.executor().execute(this::ended);
+            connection.executor().execute(afterwards);
           } catch (RejectedExecutionException stopped) {
             // The event loop has ended, and has closed its connections.
           }
         });
   }
 
+  @Override
+  public void channelRead(ChannelHandlerContext connection, Object message) {
+    if (!hasSucceeded) {
+      memory.add(((ByteBuf) message).readableBytes());
+    }
+    connection.fireChannelRead(message);
+  }
+
   /** The handshake has succeeded; the handlers that are added next decide about half-closure. */
   void succeeded() {
     hasSucceeded = true;
+    memory.close();
     allowHalfClosure(false);
     if (running == 0) {
       context().pipeline().remove(this);

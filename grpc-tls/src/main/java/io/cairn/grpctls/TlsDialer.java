@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.grpctls;
 
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.tls.TlsEngines;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -31,7 +32,7 @@ public final class TlsDialer implements TlsHandshake.Outcome {
   public static ChannelHandler before(
       ChannelHandler next, TlsEngines engines, String host, int port, Consumer<String> whenFailed) {
     return new TlsHandshake(
-        engines, engines.engine(host, port), TASKS, next, new TlsDialer(whenFailed));
+        engines, engines.engine(host, port), new HandshakeSteps(TASKS, MemoryAccount.UNLIMITED.newCharge()), next, new TlsDialer(whenFailed));
   }
 
   @Override

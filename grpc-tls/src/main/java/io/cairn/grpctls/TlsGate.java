@@ -2,6 +2,8 @@
 package io.cairn.grpctls;
 
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
@@ -36,6 +38,9 @@ public final class TlsGate {
   /** Far more than the handshakes in progress when all clients reconnect at once. */
   static final int UNFINISHED_MAX = 4096;
 
+  /** An estimate of the keys, transcript and buffers of a handshake, apart from its input. */
+  static final int HANDSHAKE_BYTES = 16 << 10;
+
   private final @Nullable TlsEngines engines;
   private final HandshakeThreads tasks;
   private final RejectionLog log;
@@ -59,10 +64,15 @@ public final class TlsGate {
    * A handler for one accepted connection, which {@code next} replaces after a successful check.
    */
   public ChannelHandler before(ChannelHandler next, Security security) {
+    return before(next, security, MemoryAccount.UNLIMITED);
+  }
+
+  /** A handler for one accepted connection, whose handshake is charged to {@code account}. */
+  public ChannelHandler before(ChannelHandler next, Security security, MemoryAccount account) {
     if (security.offersTls() && engines == null) {
       throw new IllegalArgumentException("TLS needs engines");
     }
-    return security.offersTls() ? new Chooser(next, security) : new PlainOnly(next);
+    return security.offersTls() ? new Chooser(next, security, account) : new PlainOnly(next);
   }
 
   /** The client of a connection that has passed; null unless a certificate authenticates it. */
@@ -126,11 +136,13 @@ public final class TlsGate {
   private final class Chooser extends ChannelInboundHandlerAdapter implements TlsHandshake.Outcome {
     private final ChannelHandler next;
     private final Security security;
+    private final MemoryAccount account;
     private @Nullable Future<?> timeout;
 
-    Chooser(ChannelHandler next, Security security) {
+    Chooser(ChannelHandler next, Security security, MemoryAccount account) {
       this.next = next;
       this.security = security;
+      this.account = account;
     }
 
     @Override
@@ -167,10 +179,7 @@ public final class TlsGate {
       if (!(message instanceof ByteBuf bytes) || !bytes.isReadable()) {
         ReferenceCountUtil.release(message);
       } else if (isTls(bytes)) {
-        shakeHands(context);
-        context
-            .pipeline()
-            .fireChannelRead(message); // From the head, because TLS precedes this handler.
+        shakeHands(context, bytes);
       } else if (security == Security.BOTH) {
         end(context.channel());
         context.pipeline().replace(this, null, next);
@@ -186,12 +195,19 @@ public final class TlsGate {
       reject(context, HandshakeFailure.describe(cause));
     }
 
-    private void shakeHands(ChannelHandlerContext context) {
+    private void shakeHands(ChannelHandlerContext context, ByteBuf first) {
+      MemoryCharge memory = account.newCharge();
+      if (!memory.trySet(HANDSHAKE_BYTES)) {
+        first.release();
+        reject(context, "clients hold all the memory reserved for them");
+        return;
+      }
       TlsEngines present = Objects.requireNonNull(engines);
       TlsHandshake handshake =
           new TlsHandshake(
-              present, engineFor(present, context.channel().remoteAddress()), tasks, next, this);
+              present, engineFor(present, context.channel().remoteAddress()), new HandshakeSteps(tasks, memory), next, this);
       context.pipeline().replace(this, null, handshake);
+      context.pipeline().fireChannelRead(first); // From the head, because TLS precedes this handler.
     }
 
     private static SSLEngine engineFor(TlsEngines engines, SocketAddress remote) {

@@ -35,17 +35,17 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /**
    * A handshake of {@code engine}, which is one of {@code engines}.
    *
-   * @param tasks computes its slow steps
+   * @param steps runs its slow steps
    * @param next replaces this handler when the handshake has succeeded
    */
   TlsHandshake(
       TlsEngines engines,
       SSLEngine engine,
-      HandshakeThreads tasks,
+      HandshakeSteps steps,
       ChannelHandler next,
       Outcome outcome) {
     this.engines = engines;
-    this.steps = new HandshakeSteps(tasks);
+    this.steps = steps;
     this.tls = new SslHandler(engine, steps);
     this.next = next;
     this.outcome = outcome;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
@@ -132,6 +133,20 @@ final class TlsGateTest {
     assertThat(List.of(modest, newest)).allMatch(EmbeddedChannel::isOpen);
     assertThat(flood).filteredOn(each -> !each.isOpen()).containsExactly(flood.getFirst());
     assertThat(log).singleElement().asString().contains("192.0.2.2", "unfinished TLS handshakes");
+  }
+
+  @Test
+  void handshakeWithoutMemoryIsRefusedBeforeItHasAnEngine() {
+    var memory = new ClientMemory(TlsGate.HANDSHAKE_BYTES / 2, () -> 0, new Lines());
+    var connection =
+        new EmbeddedChannel(
+            gate.before(
+                new ChannelInboundHandlerAdapter(), Security.TLS, memory.open("c", 0, () -> {})));
+
+    connection.writeInbound(Unpooled.wrappedBuffer(HANDSHAKE));
+
+    assertThat(connection.isOpen()).isFalse();
+    assertThat(log.getLast()).contains("rejected connection", "all the memory");
   }
 
   private EmbeddedChannel connectFrom(String host) {

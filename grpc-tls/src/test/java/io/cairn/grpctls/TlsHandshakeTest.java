@@ -3,6 +3,7 @@ package io.cairn.grpctls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
 import io.netty.channel.Channel;
@@ -55,7 +56,7 @@ final class TlsHandshakeTest {
             new TlsHandshake(
                 new UnreadableNames(),
                 engine,
-                new HandshakeThreads("test"),
+                new HandshakeSteps(new HandshakeThreads("test"), MemoryAccount.UNLIMITED.newCharge()),
                 new ChannelInboundHandlerAdapter(),
                 new Outcomes()));
 

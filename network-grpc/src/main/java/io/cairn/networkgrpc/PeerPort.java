@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cairn.grpctls.Eviction;
 import io.cairn.grpctls.RejectionLog;
+import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.ClientMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -15,6 +17,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.util.concurrent.Ticker;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +46,11 @@ final class PeerPort {
   /** Each may hold half a megabyte of unread responses. Members are strangers only briefly. */
   static final int STRANGERS_MAX = 64;
 
+  /** What all clients of HTTP/1.1 may hold together. Their pages are small. */
+  private static final long PAGES_BYTES_MAX = 4 << 20;
+
   private final int connectionsMax;
+  private final ClientMemory pagesMemory;
   private final @Nullable PeerPages pages;
   private final RejectionLog log;
 
@@ -57,6 +64,7 @@ final class PeerPort {
    */
   PeerPort(int connectionsMax, @Nullable PeerPages pages, EventLog log) {
     this.pages = pages;
+    this.pagesMemory = new ClientMemory(PAGES_BYTES_MAX, Ticker.systemTicker()::nanoTime, log);
     this.connectionsMax = connectionsMax;
     this.log = new RejectionLog("peer", log);
   }
@@ -157,6 +165,7 @@ final class PeerPort {
         reject(context, "it does not speak HTTP/2");
         return;
       }
+      ConnectionMemory.open(context.channel(), pagesMemory, 0);
       proceed(context, handlers);
     }
 

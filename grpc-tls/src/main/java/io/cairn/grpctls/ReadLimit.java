@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.grpctls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+
+/**
+ * Stops reading from a socket after a few bytes, until it is removed from the pipeline. While a
+ * slow step of a handshake is pending, Netty's TLS handler buffers all input without a limit.
+ */
+final class ReadLimit extends ChannelDuplexHandler {
+  /** Enough for a short request that follows the handshake. One more read may exceed it. */
+  static final int BYTES_MAX = 16 << 10;
+
+  private long bytes;
+  private boolean hasStoppedAutoRead;
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    bytes += ((ByteBuf) message).readableBytes();
+    if (bytes >= BYTES_MAX && context.channel().config().isAutoRead()) {
+      hasStoppedAutoRead = true;
+      var _ = context.channel().config().setAutoRead(false);
+    }
+    context.fireChannelRead(message);
+  }
+
+  /** The TLS handler asks for more input by itself when automatic reading is off. */
+  @Override
+  public void read(ChannelHandlerContext context) {
+    if (bytes < BYTES_MAX) {
+      context.read();
+    }
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    if (hasStoppedAutoRead) {
+      var _ = context.channel().config().setAutoRead(true);
+    }
+  }
+}

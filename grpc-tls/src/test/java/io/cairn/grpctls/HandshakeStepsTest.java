@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.grpctls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.memory.MemoryAccount;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class HandshakeStepsTest {
+  private final HandshakeThreads threads = new HandshakeThreads("test", 1);
+
+  /** Renegotiation and key updates have slow steps after the first handshake. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readingPausesWhileAStepIsPending(boolean isAfterHandshake) throws Exception {
+    var steps = new HandshakeSteps(threads, MemoryAccount.UNLIMITED.newCharge());
+    var connection = new EmbeddedChannel(steps);
+    if (isAfterHandshake) {
+      steps.succeeded();
+    }
+    var slow = new CompletableFuture<Void>();
+    steps.execute(slow::join);
+    var ended = new CompletableFuture<Void>();
+    threads.execute(new EmbeddedChannel(), () -> ended.complete(null));
+
+    connection.writeInbound(Unpooled.wrappedBuffer(new byte[ReadLimit.BYTES_MAX]));
+    assertThat(connection.config().isAutoRead()).isFalse();
+
+    slow.complete(null);
+    ended.get();
+    connection.runPendingTasks();
+    assertThat(connection.config().isAutoRead()).isTrue();
+  }
+
+  @Test
+  void inputIsChargedUntilTheHandshakeSucceeds() {
+    var memory = new ClientMemory(1 << 20, () -> 0, new NoLog());
+    var steps = new HandshakeSteps(threads, memory.open("c", 0, () -> {}).newCharge());
+    var connection = new EmbeddedChannel(steps);
+
+    connection.writeInbound(Unpooled.wrappedBuffer(new byte[30_000]));
+    assertThat(memory.usedBytes()).isGreaterThanOrEqualTo(30_000);
+
+    steps.succeeded();
+    assertThat(memory.usedBytes()).isLessThan(10_000);
+  }
+
+  private static final class NoLog implements EventLog {
+    @Override
+    public boolean writes(Level level) {
+      return true;
+    }
+
+    @Override
+    public void log(Level level, String message, Field... fields) {
+      throw new AssertionError(message);
+    }
+  }
+}
