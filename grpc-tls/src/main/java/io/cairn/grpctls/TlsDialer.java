@@ -32,7 +32,11 @@ public final class TlsDialer implements TlsHandshake.Outcome {
   public static ChannelHandler before(
       ChannelHandler next, TlsEngines engines, String host, int port, Consumer<String> whenFailed) {
     return new TlsHandshake(
-        engines, engines.engine(host, port), new HandshakeSteps(TASKS, MemoryAccount.UNLIMITED.newCharge()), next, new TlsDialer(whenFailed));
+        engines,
+        engines.engine(host, port),
+        new HandshakeSteps(TASKS, MemoryAccount.UNLIMITED.newCharge()),
+        next,
+        new TlsDialer(whenFailed));
   }
 
   @Override

@@ -205,9 +205,15 @@ public final class TlsGate {
       TlsEngines present = Objects.requireNonNull(engines);
       TlsHandshake handshake =
           new TlsHandshake(
-              present, engineFor(present, context.channel().remoteAddress()), new HandshakeSteps(tasks, memory), next, this);
+              present,
+              engineFor(present, context.channel().remoteAddress()),
+              new HandshakeSteps(tasks, memory),
+              next,
+              this);
       context.pipeline().replace(this, null, handshake);
-      context.pipeline().fireChannelRead(first); // From the head, because TLS precedes this handler.
+      context
+          .pipeline()
+          .fireChannelRead(first); // From the head, because TLS precedes this handler.
     }
 
     private static SSLEngine engineFor(TlsEngines engines, SocketAddress remote) {

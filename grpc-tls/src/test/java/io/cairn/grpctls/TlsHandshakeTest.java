@@ -56,7 +56,8 @@ final class TlsHandshakeTest {
             new TlsHandshake(
                 new UnreadableNames(),
                 engine,
-                new HandshakeSteps(new HandshakeThreads("test"), MemoryAccount.UNLIMITED.newCharge()),
+                new HandshakeSteps(
+                    new HandshakeThreads("test"), MemoryAccount.UNLIMITED.newCharge()),
                 new ChannelInboundHandlerAdapter(),
                 new Outcomes()));
 

@@ -225,6 +225,9 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
       running.execute(() -> closed.complete(null));
     });
     closed.join();
+    // A socket that is closed with unread input is reset, and the other member loses the last
+    // frames.
+    running.drain();
     if (listening != null) {
       listening.stop();
     }

@@ -13,6 +13,8 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -28,11 +30,13 @@ import java.util.concurrent.TimeUnit;
 @ThreadSafe
 final class NetworkLoop implements Lane {
   private static final long STOP_SECONDS_MAX = 5;
+  private static final long DRAIN_SECONDS_MAX = 1;
 
   private final ProcessExit exit;
   private final boolean epoll;
   private final EventLoopGroup group;
   private final EventExecutor loop;
+  private final ChannelGroup connections;
 
   /** A loop whose thread starts with its first task. */
   NetworkLoop(ProcessExit exit) {
@@ -42,6 +46,7 @@ final class NetworkLoop implements Lane {
     this.group =
         new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("peer-network", true), io);
     this.loop = group.next();
+    this.connections = new DefaultChannelGroup(loop);
   }
 
   /** For Netty, which needs a group. */
@@ -57,6 +62,19 @@ final class NetworkLoop implements Lane {
   /** The type of socket for the loop. */
   Class<? extends Channel> clientType() {
     return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  /** Registers an accepted or outgoing connection of this loop. */
+  void track(Channel connection) {
+    connections.add(connection);
+  }
+
+  /**
+   * Closes all connections in order, and waits until the other sides have closed theirs, but for a
+   * second at most. Must not be called on the loop.
+   */
+  void drain() {
+    var _ = connections.close().awaitUninterruptibly(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
   @Override

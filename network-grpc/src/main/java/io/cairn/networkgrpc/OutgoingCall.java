@@ -63,6 +63,7 @@ final class OutgoingCall {
       return;
     }
     connection = connecting.channel();
+    loop.track(connection);
     var _ =
         connecting.addListener(done -> {
           if (!done.isSuccess()) {

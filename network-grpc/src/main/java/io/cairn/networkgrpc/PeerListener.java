@@ -104,6 +104,7 @@ final class PeerListener {
         address,
         listener,
         connection -> {
+          loop.track(connection);
           Calls calls = new Calls(connection);
           port.admit(connection, calls::isOfMember);
           return gate.before(port.before(calls::begin), address.security());

@@ -42,8 +42,9 @@ final class LibraryPeerTest {
     }
   }
 
+  /** The server still sends window updates and pings when the member stops. */
   @Test
-  void messagesReachAServerOfTheLibrary() throws Exception {
+  void messagesAndTheEndOfTheStreamReachAServerOfTheLibrary() throws Exception {
     try (TestMember one = patient()) {
       one.network.reach(2, List.of(serve(this::accept)));
       events.await("hello from 1");
@@ -53,21 +54,21 @@ final class LibraryPeerTest {
         events.awaitCount("MESSAGE 500000", i);
       }
     }
+
+    events.await("finished");
   }
 
-  /**
-   * On an idle connection. A server that still sends window updates or pings gets a reset from the
-   * closed socket, and may drop the end of the stream.
-   */
   @Test
   void endOfTheStreamReachesAServerOfTheLibrary() throws Exception {
     try (TestMember one = patient()) {
       one.network.reach(2, List.of(serve(this::accept)));
-      events.await("hello from 1");
       one.events.awaitPart("connected 2");
+
+      one.network.send(2, Channel.CONSENSUS, Bytes.utf8("last"));
     }
 
     events.await("finished");
+    assertThat(events.count("MESSAGE 4")).isOne();
   }
 
   @Test
