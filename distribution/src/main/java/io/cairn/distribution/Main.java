@@ -52,6 +52,7 @@ public final class Main {
   /** Runs a server until a signal stops it; ends the process if the server cannot run. */
   public static void run(List<String> arguments, Assembly assembly) {
     NameCache.disable();
+    JsseSettings.apply();
     int exitCode = exitCode(arguments, assembly);
     if (exitCode != 0) {
       Runtime.getRuntime().halt(exitCode);

@@ -3,17 +3,21 @@ package io.cairn.distribution;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.RegistrySecurity;
+import io.cairn.tls.ClientContexts;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 
 /** Connections to the endpoints of a discovery registry, each made by its first call. */
 final class RegistryChannels implements AutoCloseable {
@@ -59,18 +63,20 @@ final class RegistryChannels implements AutoCloseable {
   private SslContext tls() {
     RegistrySecurity security = registry.security();
     try {
-      SslContextBuilder context =
-          GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-      security
-          .certificate()
-          .ifPresent(own -> context.keyManager(own.certificate().toFile(), own.key().toFile()));
-      if (security.trustsAll()) {
-        context.trustManager(InsecureTrustManagerFactory.INSTANCE);
-      } else {
-        security.authorities().ifPresent(file -> context.trustManager(file.toFile()));
-      }
-      return context.build();
-    } catch (SSLException | IllegalArgumentException e) {
+      return new JdkSslContext(
+          ClientContexts.read(security.certificate(), security.authorities(), security.trustsAll()),
+          /* isClient= */ true,
+          /* ciphers= */ null,
+          IdentityCipherSuiteFilter.INSTANCE,
+          new ApplicationProtocolConfig(
+              ApplicationProtocolConfig.Protocol.ALPN,
+              SelectorFailureBehavior.NO_ADVERTISE,
+              SelectedListenerFailureBehavior.ACCEPT,
+              ApplicationProtocolNames.HTTP_2),
+          ClientAuth.NONE,
+          /* protocols= */ null,
+          /* startTls= */ false);
+    } catch (IOException e) {
       throw new IllegalStateException(
           "--discovery-cert, --discovery-key or --discovery-cacert cannot be used: "
               + e.getMessage(),

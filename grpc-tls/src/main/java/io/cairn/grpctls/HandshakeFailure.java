@@ -30,6 +30,10 @@ final class HandshakeFailure {
       if (message.contains("Empty client certificate chain")) {
         return "tls: client didn't provide a certificate";
       }
+      if (message.contains("Illegal server name")) {
+        return "tls: the Java runtime refuses the server name that the client sent, for example for"
+            + " an underscore; start the JVM with -Djdk.tls.server.disableExtensions=server_name";
+      }
       if (cause instanceof CertificateException) {
         return message.startsWith("x509: ")
             ? "tls: failed to verify certificate: " + message

@@ -5,25 +5,29 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * Checks that a member connects from an address that its certificate is for, as etcd does: by the
- * addresses in the certificate, or by name look-ups.
+ * Checks that a peer connects from an address that its certificate is valid for. As in etcd, the
+ * address is compared with the certificate's IP addresses, and with its DNS names by look-ups.
  */
 final class AddressCheck {
-  private final Names names;
+  private static final String REMEDY =
+      "add the address to the peer's certificate, or set --peer-skip-client-san-verification";
 
-  /** Name look-ups. May block. */
-  interface Names {
-    /** The operating system's look-ups. */
-    Names SYSTEM =
-        new Names() {
+  private final Resolver resolver;
+
+  /** Looks up names. May block. */
+  interface Resolver {
+    /** The resolver of the operating system. */
+    Resolver SYSTEM =
+        new Resolver() {
           @Override
           public List<InetAddress> addressesOf(String host) {
             try {
               return List.of(InetAddress.getAllByName(host));
             } catch (UnknownHostException e) {
-              return List.of(); // Such a host does not cover the address.
+              return List.of();
             }
           }
 
@@ -33,41 +37,59 @@ final class AddressCheck {
           }
         };
 
-    /** The addresses of a host; none if it is not known. */
+    /** The addresses of a host; none if the host is unknown. */
     List<InetAddress> addressesOf(String host);
 
-    /** The name of an address; the address itself if it has none. */
+    /** The name of an address; the address itself if it has no name. */
     String nameOf(InetAddress address);
   }
 
-  AddressCheck(Names names) {
-    this.names = names;
+  AddressCheck(Resolver resolver) {
+    this.resolver = resolver;
   }
 
-  /** Refuses {@code certificate} unless it is for {@code remote}, or names no host at all. */
+  /** Refuses {@code certificate} unless it is valid for {@code remote}, or names no host at all. */
   void verify(CertificateNames certificate, String remote) throws CertificateException {
-    InetAddress address = CertificateNames.literal(remote);
-    if (address == null) {
-      throw new CertificateException("the connection has no IP address, but '" + remote + "'");
-    }
-    if (certificate.all().isEmpty() || certificate.addresses().contains(address)) {
+    if (certificate.all().isEmpty()) {
       return;
     }
-    if (certificate.hosts().isEmpty()) {
-      throw PeerTrustManager.validForOthers(certificate, remote);
+    InetAddress address = CertificateNames.parseAddress(remote);
+    if (address == null) {
+      throw Refusals.of(
+          "tls: the connection from \"%s\" has no IP address to compare with the certificate; set"
+              + " --peer-skip-client-san-verification",
+          remote);
     }
-    if (!isNamed(certificate, address)) {
-      throw new CertificateException(
-          "tls: \"%s\" does not match any of DNSNames %s".formatted(remote, certificate.hosts()));
+    if (certificate.addresses().contains(address)) {
+      return;
+    }
+    List<String> hosts = certificate.hosts();
+    if (hosts.isEmpty()) {
+      throw Refusals.of(
+          "x509: certificate is valid for %s, not %s; %s",
+          Refusals.list(certificate.all()), remote, REMEDY);
+    }
+    if (!resolvesTo(hosts, address) && !isNameOf(hosts, address)) {
+      throw Refusals.of(
+          "tls: \"%s\" does not match any of DNSNames [%s]; %s",
+          remote, Refusals.list(hosts), REMEDY);
     }
   }
 
-  private boolean isNamed(CertificateNames certificate, InetAddress address) {
-    for (String host : certificate.hosts()) {
-      if (!host.startsWith("*.") && names.addressesOf(host).contains(address)) {
-        return true;
-      }
-    }
-    return certificate.cover(names.nameOf(address));
+  private boolean resolvesTo(List<String> hosts, InetAddress address) {
+    // The JDK would resolve the empty name to the loopback address.
+    return hosts.stream()
+        .filter(host -> !host.isEmpty() && !host.startsWith("*."))
+        .anyMatch(host -> resolver.addressesOf(host).contains(address));
+  }
+
+  /** In this check a wildcard stands for any number of labels, unlike in a server's certificate. */
+  private boolean isNameOf(List<String> hosts, InetAddress address) {
+    String found = resolver.nameOf(address).toLowerCase(Locale.ROOT);
+    String name = found.endsWith(".") ? found.substring(0, found.length() - 1) : found;
+    return CertificateNames.parseAddress(name) == null
+        && hosts.stream()
+            .anyMatch(host ->
+                host.startsWith("*.") ? name.endsWith(host.substring(1)) : name.equals(host));
   }
 }

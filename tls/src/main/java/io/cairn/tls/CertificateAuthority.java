@@ -44,8 +44,8 @@ public final class CertificateAuthority {
 
   private static final int SERIAL_BITS = 127;
 
-  /** Certificates are valid from a little earlier, because clocks of machines differ. */
-  private static final Duration EARLIER = Duration.ofMinutes(5);
+  /** Certificates are backdated by this much, to allow for clock skew. */
+  private static final Duration BACKDATING = Duration.ofMinutes(5);
 
   private final KeyMaterial material;
 
@@ -70,7 +70,7 @@ public final class CertificateAuthority {
     }
   }
 
-  /** A new authority with a self-signed certificate. */
+  /** A new CA with a self-signed certificate. */
   public static CertificateAuthority create(String name, int days) {
     KeyPair keys = newKeys(CURVE);
     X500Name subject = new X500Name(new RDN[] {rdn(BCStyle.CN, name)});
@@ -86,26 +86,26 @@ public final class CertificateAuthority {
   }
 
   /**
-   * The authority whose certificate and key are in these files.
+   * The CA whose certificate and key are in these files.
    *
    * @throws IOException naming the file that cannot be used
    */
   public static CertificateAuthority read(Path certificate, Path key) throws IOException {
     KeyMaterial material = KeyMaterial.of(PemFile.read(certificate), PemFile.read(key), null);
     if (material.certificate().getBasicConstraints() < 0) {
-      throw new IOException("the certificate in '" + certificate + "' is not that of an authority");
+      throw new IOException("the certificate in '" + certificate + "' is not a CA certificate");
     }
     return new CertificateAuthority(material);
   }
 
-  /** Its own certificate and key. */
+  /** The certificate and key of the CA. */
   public KeyMaterial material() {
     return material;
   }
 
   /**
-   * Whether a certificate has to be issued again: it is missing or damaged, another authority's,
-   * not for one of {@code hosts}, or less than a third of its time is left.
+   * Whether a certificate has to be issued again: it is missing, damaged, issued by another CA or
+   * not valid for all {@code hosts}, or less than a third of its lifetime is left.
    */
   public boolean isDue(Path certificate, Path key, List<String> hosts) {
     try {
@@ -114,14 +114,14 @@ public final class CertificateAuthority {
       present.verify(material.certificate().getPublicKey());
       Instant end = present.getNotAfter().toInstant();
       Duration total = Duration.between(present.getNotBefore().toInstant(), end);
-      return !hosts.stream().allMatch(CertificateNames.of(present)::cover)
+      return !hosts.stream().allMatch(CertificateNames.of(present)::matches)
           || Duration.between(Instant.now(), end).compareTo(total.dividedBy(3)) < 0;
     } catch (IOException | GeneralSecurityException e) {
       return true;
     }
   }
 
-  /** A certificate of this authority, with a new key. */
+  /** Issues a certificate with a new key. */
   public KeyMaterial issue(String commonName, List<String> hosts, Purpose purpose, int days) {
     KeyPair keys = newKeys(CURVE);
     X500Name issuer = subjectOf(material.certificate());
@@ -132,7 +132,7 @@ public final class CertificateAuthority {
             .signedBy(issuer, new KeyPair(material.certificate().getPublicKey(), material.key()));
     List<X509Certificate> chain = new ArrayList<>(List.of(certificate));
     if (!issuer.equals(issuerOf(material.certificate()))) {
-      chain.addAll(material.chain()); // Other members trust only the root above this authority.
+      chain.addAll(material.chain()); // Other members trust only the root above this CA.
     }
     return new KeyMaterial(keys.getPrivate(), chain);
   }
@@ -167,7 +167,7 @@ public final class CertificateAuthority {
       generator.initialize(new ECGenParameterSpec(curve));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the Java runtime has no keys of curve " + curve, e);
+      throw new IllegalStateException("the Java runtime does not support the curve " + curve, e);
     }
   }
 
@@ -181,7 +181,7 @@ public final class CertificateAuthority {
       try {
         extensions.add(new Extension(kind, isCritical, value.getEncoded()));
       } catch (IOException e) {
-        throw new IllegalStateException("an extension cannot be encoded", e);
+        throw new IllegalStateException("cannot encode an extension", e);
       }
       return this;
     }
@@ -195,7 +195,7 @@ public final class CertificateAuthority {
                 hosts.stream()
                     .map(host ->
                         new GeneralName(
-                            CertificateNames.literal(host) == null
+                            CertificateNames.parseAddress(host) == null
                                 ? GeneralName.dNSName
                                 : GeneralName.iPAddress,
                             host))
@@ -211,7 +211,7 @@ public final class CertificateAuthority {
           new JcaX509v3CertificateBuilder(
               issuer,
               new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS - 1),
-              Date.from(now.minus(EARLIER)),
+              Date.from(now.minus(BACKDATING)),
               Date.from(now.plus(Duration.ofDays(days))),
               subject,
               key);
@@ -234,7 +234,7 @@ public final class CertificateAuthority {
                     new JcaContentSignerBuilder(KeyMaterial.signatureOf(issuerKeys.getPrivate()))
                         .build(issuerKeys.getPrivate())));
       } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-        throw new IllegalStateException("a certificate cannot be made: " + e.getMessage(), e);
+        throw new IllegalStateException("cannot create a certificate: " + e.getMessage(), e);
       }
     }
   }

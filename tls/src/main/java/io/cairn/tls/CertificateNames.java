@@ -2,90 +2,169 @@
 package io.cairn.tls;
 
 import io.cairn.spi.tls.TlsIdentity;
+import io.cairn.tls.AltName.Kind;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import org.bouncycastle.asn1.ASN1String;
+import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1BMPString;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1IA5String;
+import org.bouncycastle.asn1.ASN1NumericString;
+import org.bouncycastle.asn1.ASN1PrintableString;
+import org.bouncycastle.asn1.ASN1T61String;
+import org.bouncycastle.asn1.ASN1UTF8String;
 import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subject names of a certificate.
+ * The names of a certificate's subject, and the hosts that they match.
  *
  * @param commonName the common name of the subject; empty if there is none
- * @param hosts its host names, of which some may begin with {@code *.}
- * @param addresses its IP addresses
+ * @param altNames the subject alternative names
  */
-record CertificateNames(String commonName, List<String> hosts, List<InetAddress> addresses) {
-  private static final int DNS_NAME = 2;
-  private static final int IP_ADDRESS = 7;
+record CertificateNames(String commonName, List<AltName> altNames) {
+  /** Host names may contain underscores, as the names of containers do. */
+  private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]*+");
 
+  /** The JDK also takes shorter forms, such as {@code 127.1}, for addresses. */
+  private static final Pattern IPV4 =
+      Pattern.compile("((0|[1-9][0-9]{0,2})\\.){3}(0|[1-9][0-9]{0,2})");
+
+  /** The characters of a {@code PrintableString}, and two that Go tolerates in it. */
+  private static final Pattern PRINTABLE = Pattern.compile("[A-Za-z0-9 '()+,./:=?*&-]*+");
+
+  /** The JDK's own decoder is not used: it drops all names if it dislikes one of them. */
   static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
-    List<String> hosts = new ArrayList<>();
-    List<InetAddress> addresses = new ArrayList<>();
-    @Nullable Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-    for (List<?> each : all == null ? List.<List<?>>of() : all) {
-      if (each.get(0).equals(DNS_NAME)) {
-        hosts.add(((String) each.get(1)).toLowerCase(Locale.ROOT));
-      } else if (each.get(0).equals(IP_ADDRESS)) {
-        addresses.add(InetAddress.ofLiteral((String) each.get(1)));
+    try {
+      List<AltName> altNames = new ArrayList<>();
+      for (ASN1Encodable each :
+          ParsedCertificate.elements(certificate, Extension.subjectAlternativeName)) {
+        AltName name = AltName.parse(each);
+        if (name != null) {
+          altNames.add(checked(name));
+        }
       }
+      return new CertificateNames(commonNameOf(certificate), List.copyOf(altNames));
+    } catch (IOException | RuntimeException e) {
+      throw ParsedCertificate.malformed(certificate, e);
     }
-    return new CertificateNames(commonNameOf(certificate), hosts, addresses);
   }
 
-  /**
-   * The common name as it was written, which may be the name of a user: without escapes, and of
-   * several the last, as in Go. Other attributes of the subject may stand beside it.
-   */
-  private static String commonNameOf(X509Certificate certificate) {
+  private static AltName checked(AltName name) throws IOException {
+    int length = name.value().length();
+    if (name.kind() == Kind.IP && length != 4 && length != 16) {
+      throw new IOException("an IP address has " + length + " bytes");
+    }
+    if (name.kind() == Kind.URI && !AltName.isDomain(name.hostAndPort())) {
+      throw new IOException("the " + name.describe() + " has an invalid host");
+    }
+    return name;
+  }
+
+  /** The common name may be a user name. It has no escapes, and the last of several counts. */
+  private static String commonNameOf(X509Certificate certificate) throws IOException {
     String name = "";
     for (RDN part :
         X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs()) {
       for (AttributeTypeAndValue attribute : part.getTypesAndValues()) {
-        if (attribute.getType().equals(BCStyle.CN)
-            && attribute.getValue() instanceof ASN1String text) {
-          name = text.getString();
+        String value = string(attribute.getValue());
+        if (attribute.getType().equals(BCStyle.CN)) {
+          name = value;
         }
       }
     }
     return name;
   }
 
-  /** Whether the certificate is for {@code host}, a name or an address. */
-  boolean cover(String host) {
-    InetAddress address = literal(host);
-    return address != null ? addresses.contains(address) : coverName(host);
+  private static String string(ASN1Encodable value) throws IOException {
+    return switch (value) {
+      case ASN1UTF8String text -> text.getString();
+      case ASN1PrintableString text when PRINTABLE.matcher(text.getString()).matches() ->
+          text.getString();
+      case ASN1IA5String text when ASN1IA5String.isIA5String(text.getString()) -> text.getString();
+      case ASN1NumericString text -> text.getString();
+      case ASN1T61String text -> text.getString();
+      case ASN1BMPString text -> text.getString();
+      default -> throw new IOException("an attribute of the subject is not a valid string");
+    };
   }
 
-  private boolean coverName(String host) {
-    String lower = host.toLowerCase(Locale.ROOT);
-    // A complete name of DNS may end in a dot, and names in certificates do not.
-    String wanted = lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
-    int dot = wanted.indexOf('.');
-    return hosts.contains(wanted) || (dot > 0 && hosts.contains("*" + wanted.substring(dot)));
+  /** The DNS names, in lower case. */
+  List<String> hosts() {
+    return altNames.stream()
+        .filter(name -> name.kind() == Kind.DNS)
+        .map(name -> name.value().toLowerCase(Locale.ROOT))
+        .toList();
   }
 
-  /** The address, if {@code host} is one; null if it is a name. */
-  static @Nullable InetAddress literal(String host) {
+  List<InetAddress> addresses() {
+    return altNames.stream().filter(name -> name.kind() == Kind.IP).map(AltName::address).toList();
+  }
+
+  /** Whether the certificate is valid for {@code host}, a DNS name or an IP address. */
+  boolean matches(String host) {
+    InetAddress address = parseAddress(host);
+    if (address != null) {
+      return addresses().contains(address);
+    }
+    if (host.isEmpty() || host.equals(".") || host.chars().anyMatch(c -> c > 0x7F)) {
+      return false;
+    }
+    List<String> hosts = hosts();
+    String given = host.toLowerCase(Locale.ROOT);
+    if (hosts.contains(given)) {
+      return true;
+    }
+    // Wildcards and the trailing dot apply only to well-formed host names.
+    String name = given.endsWith(".") ? given.substring(0, given.length() - 1) : given;
+    List<String> labels = List.of(name.split("\\.", -1));
+    return labels.stream().allMatch(LABEL.asMatchPredicate())
+        && (hosts.contains(name)
+            || (labels.size() > 1 && hosts.contains("*" + name.substring(name.indexOf('.')))));
+  }
+
+  /** Refuses the certificate unless it is valid for {@code host}. */
+  void requireMatch(String host) throws CertificateException {
+    if (matches(host)) {
+      return;
+    }
+    String found =
+        !all().isEmpty()
+            ? "is valid for " + Refusals.list(all()) + ", not " + host
+            : commonName.equalsIgnoreCase(host)
+                ? "relies on legacy Common Name field"
+                : "is not valid for any names, but wanted to match " + host;
+    throw Refusals.of(
+        "x509: certificate %s; reissue it with %s as a subject alternative name", found, host);
+  }
+
+  /** The address, if {@code host} is an IP literal with or without brackets; otherwise null. */
+  static @Nullable InetAddress parseAddress(String host) {
+    String bare =
+        host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     try {
-      return InetAddress.ofLiteral(host);
+      return bare.contains(":") || IPV4.matcher(bare).matches()
+          ? InetAddress.ofLiteral(bare)
+          : null;
     } catch (IllegalArgumentException e) {
-      return null; // The JDK has no other way to test that.
+      return null; // The JDK has no method that only tests a literal.
     }
   }
 
-  /** All host names and addresses, as text. */
+  /** All DNS names and IP addresses, as strings. */
   List<String> all() {
-    List<String> all = new ArrayList<>(hosts);
-    addresses.forEach(address -> all.add(address.getHostAddress()));
+    List<String> all = new ArrayList<>(hosts());
+    addresses().forEach(address -> all.add(address.getHostAddress()));
     return all;
   }
 

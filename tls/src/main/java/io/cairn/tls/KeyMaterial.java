@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A certificate and its key.
  *
- * @param key the key
- * @param chain the certificate, followed by those that lead to its authority
+ * @param key the private key
+ * @param chain the certificate, followed by its intermediate CAs
  */
 public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
   /** Copies the chain. */
@@ -35,7 +35,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     chain = List.copyOf(chain);
   }
 
-  /** Reads both, and checks that they belong together. */
+  /** Reads a certificate and a key, and checks that they match. */
   static KeyMaterial of(PemFile certificate, PemFile key, @Nullable PemFile password)
       throws IOException {
     List<X509Certificate> chain = certificate.certificates();
@@ -53,15 +53,15 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     throw mismatch(certificate, key, null);
   }
 
-  /** The certificate of the owner. */
+  /** The leaf certificate. */
   public X509Certificate certificate() {
     return chain.getFirst();
   }
 
   /**
-   * Writes both as PEM files, atomically; only the owner can read the key.
+   * Writes the chain and the key as PEM files, each atomically. Only the owner can read the key.
    *
-   * @throws IOException if that is not possible
+   * @throws IOException if a file cannot be written
    */
   public void write(Path certificateFile, Path keyFile) throws IOException {
     replace(keyFile, pem(List.of(key)), "rw-------");
@@ -72,7 +72,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     StringWriter text = new StringWriter();
     try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
       for (Object each : objects) {
-        // Keys as PKCS#8, which all tools read.
+        // Keys are written as PKCS#8, which all tools read.
         writer.writeObject(
             each instanceof PrivateKey key ? new JcaPKCS8Generator(key, null) : each);
       }
@@ -89,7 +89,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
                 next,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)))
             : Files.createFile(next);
-    // Synced before it is renamed: a power failure must not leave an empty file under that name.
+    // The file is synced before the rename, so that a power failure cannot leave it empty.
     Files.writeString(created, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     Files.move(created, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
   }
@@ -105,7 +105,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     return signature.verify(signed);
   }
 
-  /** The signature algorithm for keys of that kind. */
+  /** The signature algorithm for this type of key. */
   static String signatureOf(Key key) {
     return switch (key.getAlgorithm()) {
       case "RSA" -> "SHA256withRSA";
@@ -119,7 +119,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     return new IOException(
         "the key in '"
             + key.path()
-            + "' is not that of the certificate in '"
+            + "' does not match the certificate in '"
             + certificate.path()
             + "'",
         cause);

@@ -1,152 +1,165 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.tls.ChainVerifier.Usage;
+import io.cairn.tls.TlsOptions.Checks;
+import java.math.BigInteger;
 import java.net.Socket;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the certificate of the other side is accepted. Reasons have etcd's wording,
- * because they end up in logs.
+ * Decides whether the certificate of the remote side of a connection is accepted: its chain,
+ * revocation, names and address. Thread-safe.
+ *
+ * <p>The JDK adds its own checks to a trust manager unless it is an {@link
+ * X509ExtendedTrustManager}, so this class has the last word.
  */
 final class PeerTrustManager extends X509ExtendedTrustManager {
-  private final X509TrustManager authorities;
-  private final List<X509CRL> revoked;
-  private final TlsOptions.Checks checks;
-  private final AddressCheck addresses;
+  private final Rules rules;
 
-  /** Accepts certificates of {@code authorities} that are not revoked and pass the checks. */
-  PeerTrustManager(
-      X509TrustManager authorities,
-      List<X509CRL> revoked,
-      TlsOptions.Checks checks,
-      AddressCheck addresses) {
-    this.authorities = authorities;
-    this.revoked = revoked;
-    this.checks = checks;
-    this.addresses = addresses;
+  // Lowered by handshakes on any thread; read when an engine is created.
+  private final AtomicReference<Instant> firstExpiry = new AtomicReference<>(Instant.MAX);
+
+  /**
+   * The requirements for the remote side.
+   *
+   * @param trusted the CAs at which its chain may end
+   * @param revoked the serial numbers of revoked certificates; as in etcd, of any issuer
+   * @param checks the operator's further requirements
+   * @param resolver looks up names for the address check
+   * @param clock the time at which certificates must be valid
+   */
+  record Rules(
+      TrustedCas trusted,
+      Set<BigInteger> revoked,
+      Checks checks,
+      AddressCheck.Resolver resolver,
+      InstantSource clock) {}
+
+  PeerTrustManager(Rules rules) {
+    this.rules = rules;
   }
 
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
+  /** Whether a certificate in any chain that this instance has accepted has expired since. */
+  boolean hasAcceptedChainExpired() {
+    return rules.clock().instant().isAfter(firstExpiry.get());
+  }
+
+  private void checkClient(X509Certificate[] presented, @Nullable SSLSession session)
       throws CertificateException {
-    try {
-      authorities.checkClientTrusted(chain, type);
-    } catch (CertificateException e) {
-      throw inWords(e);
+    List<ParsedCertificate> chain = verify(presented, Usage.CLIENT);
+    if (rules.checks().address()) {
+      new AddressCheck(rules.resolver()).verify(chain.getFirst().names(), hostOf(session));
     }
-    CertificateNames names = checkAlways(chain);
-    if (checks.address() && engine != null) {
-      addresses.verify(names, String.valueOf(engine.getPeerHost()));
-    }
+    accept(chain);
   }
 
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
+  private void checkServer(X509Certificate[] presented, @Nullable SSLSession session)
       throws CertificateException {
-    if (checks.trustsListeners()) {
-      return;
-    }
-    try {
-      authorities.checkServerTrusted(chain, type);
-    } catch (CertificateException e) {
-      throw inWords(e);
-    }
-    CertificateNames names = checkAlways(chain);
-    String host = engine == null ? "" : String.valueOf(engine.getPeerHost());
-    if (!names.cover(host)) {
-      throw validForOthers(names, host);
+    if (!rules.checks().trustsListeners()) {
+      List<ParsedCertificate> chain = verify(presented, Usage.SERVER);
+      chain.getFirst().names().requireMatch(hostOf(session));
+      accept(chain);
     }
   }
 
-  private CertificateNames checkAlways(X509Certificate[] chain) throws CertificateException {
-    for (X509Certificate certificate : chain) {
-      for (X509CRL list : revoked) {
-        if (list.isRevoked(certificate)) {
-          throw new CertificateException(
-              "transport: certificate serial "
-                  + certificate.getSerialNumber().toString(16)
-                  + " revoked");
-        }
+  private List<ParsedCertificate> verify(X509Certificate[] presented, Usage usage)
+      throws CertificateException {
+    List<ParsedCertificate> chain =
+        ChainVerifier.verify(List.of(presented), rules.trusted(), usage, rules.clock().instant());
+    for (X509Certificate each : presented) {
+      if (rules.revoked().contains(each.getSerialNumber())) {
+        throw Refusals.of(
+            "transport: certificate serial %x revoked; replace the certificate %s",
+            each.getSerialNumber(), Refusals.quote(each.getSubjectX500Principal().getName()));
       }
     }
-    CertificateNames names = CertificateNames.of(chain[0]);
-    boolean isAllowed =
-        (checks.commonNames().isEmpty() || isNamed(checks.commonNames(), names.commonName()))
-            && (checks.hostNames().isEmpty() || checks.hostNames().stream().anyMatch(names::cover));
-    if (!isAllowed) {
-      throw new CertificateException(
-          "client certificate authentication failed: the certificate of \"%s\", for %s, is none of"
-                  .formatted(names.commonName(), names.all())
-              + " those that are allowed");
+    checkAllowed(chain.getFirst().names());
+    return chain;
+  }
+
+  private void checkAllowed(CertificateNames names) throws CertificateException {
+    List<String> commonNames = rules.checks().commonNames();
+    // An empty list entry must not match a certificate without a common name.
+    if (!commonNames.isEmpty()
+        && (names.commonName().isEmpty() || !commonNames.contains(names.commonName()))) {
+      throw Refusals.of(
+          "client certificate authentication failed: the common name %s is not allowed; use another"
+              + " certificate, or extend --client-cert-allowed-cn or --peer-cert-allowed-cn",
+          Refusals.quote(names.commonName()));
     }
-    return names;
-  }
-
-  /** A comma too many in the operator's list must not allow certificates without a name. */
-  private static boolean isNamed(List<String> allowed, String commonName) {
-    return !commonName.isEmpty() && allowed.contains(commonName);
-  }
-
-  /** The refusal of a certificate that is not for {@code host}. */
-  static CertificateException validForOthers(CertificateNames names, String host) {
-    return new CertificateException(
-        names.all().isEmpty()
-            ? "x509: certificate is not valid for any names, but wanted to match " + host
-            : "x509: certificate is valid for %s, not %s"
-                .formatted(String.join(", ", names.all()), host));
-  }
-
-  /** The JDK's refusal, in etcd's wording. */
-  private static CertificateException inWords(CertificateException refusal) {
-    for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateExpiredException
-          || cause instanceof CertificateNotYetValidException
-          || (cause instanceof CertPathValidatorException path
-              && (path.getReason() == BasicReason.EXPIRED
-                  || path.getReason() == BasicReason.NOT_YET_VALID))) {
-        return new CertificateException(
-            "x509: certificate has expired or is not yet valid: " + cause.getMessage(), refusal);
-      }
+    List<String> hostNames = rules.checks().hostNames();
+    if (!hostNames.isEmpty() && hostNames.stream().noneMatch(names::matches)) {
+      throw Refusals.of(
+          "client certificate authentication failed: none of the names [%s] is allowed; use another"
+              + " certificate, or extend --client-cert-allowed-hostname or"
+              + " --peer-cert-allowed-hostname",
+          Refusals.list(names.all()));
     }
-    return refusal.getCause() instanceof CertPathBuilderException
-        ? new CertificateException("x509: certificate signed by unknown authority", refusal)
-        : refusal;
+  }
+
+  private void accept(List<ParsedCertificate> chain) {
+    for (ParsedCertificate each : chain) {
+      Instant expiry = each.x509().getNotAfter().toInstant();
+      firstExpiry.updateAndGet(first -> expiry.isBefore(first) ? expiry : first);
+    }
+  }
+
+  private static String hostOf(@Nullable SSLSession session) throws CertificateException {
+    String host = session == null ? null : session.getPeerHost();
+    if (host == null) {
+      throw new CertificateException("cannot verify a certificate: the remote host is unknown");
+    }
+    return host;
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return authorities.getAcceptedIssuers();
+    return rules.trusted().advertised().toArray(X509Certificate[]::new);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    checkClient(chain, engine.getHandshakeSession());
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    checkClient(chain, ((SSLSocket) socket).getHandshakeSession());
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    checkClientTrusted(chain, type, (SSLEngine) null);
+    checkClient(chain, null);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    checkServer(chain, engine.getHandshakeSession());
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    checkServer(chain, ((SSLSocket) socket).getHandshakeSession());
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    checkServerTrusted(chain, type, (SSLEngine) null);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {
-    throw new UnsupportedOperationException("connections have engines");
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {
-    throw new UnsupportedOperationException("connections have engines");
+    checkServer(chain, null);
   }
 }

@@ -7,18 +7,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
+import java.math.BigInteger;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Provider;
+import java.security.cert.CRL;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
+import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -37,13 +46,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a file of certificates, keys or revocation lists.
  *
- * @param path where it was read
- * @param content its bytes, each as one character, so that contents can be compared
+ * @param path the file that was read
+ * @param content its bytes, one character per byte, so that contents can be compared
  */
 record PemFile(Path path, String content) {
   private static final long BYTES_MAX = 16 << 20;
 
-  /** That of UTF-8, each of its bytes as one character. */
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*+)-----END CERTIFICATE-----");
+
+  /** The byte order mark of UTF-8, one character per byte. */
   private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
 
   static PemFile read(Path path) throws IOException {
@@ -63,7 +75,7 @@ record PemFile(Path path, String content) {
         : e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
   }
 
-  /** The certificates in it, in their order, at least one. */
+  /** The certificates in the file, in their order. There is at least one. */
   List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Object each : objects()) {
@@ -71,18 +83,41 @@ record PemFile(Path path, String content) {
         try {
           certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
         } catch (CertificateException e) {
-          throw unusable("a certificate in it cannot be used", e);
+          throw unusable("a certificate is invalid: " + e.getMessage(), e);
         }
       }
     }
     if (certificates.isEmpty()) {
-      throw unusable("it has no certificate", null);
+      throw unusable("it contains no certificate", null);
     }
     return certificates;
   }
 
+  /** The certificates in the file, as trusted CAs. */
+  TrustedCas trustedCas() throws IOException {
+    return TrustedCas.of(certificates(), "'" + path + "'");
+  }
+
+  /** The Base64 of each certificate in a file that may contain anything else. */
+  List<String> certificateBlocks() {
+    return CERTIFICATE.matcher(content).results().map(block -> block.group(1)).toList();
+  }
+
+  /** Decodes one of the {@link #certificateBlocks}; empty if it is malformed. */
+  static Optional<X509Certificate> decodeCertificate(String block) {
+    try {
+      return Optional.of(
+          (X509Certificate)
+              CertificateFactory.getInstance("X.509")
+                  .generateCertificate(
+                      new ByteArrayInputStream(Base64.getMimeDecoder().decode(block))));
+    } catch (CertificateException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
   /**
-   * The first private key in it: PKCS#1, PKCS#8 or SEC1.
+   * The first private key in the file: PKCS#1, PKCS#8 or SEC1.
    *
    * @param password the file with the password, for an encrypted key
    */
@@ -106,13 +141,13 @@ record PemFile(Path path, String content) {
         }
       }
     }
-    throw unusable("it has no private key", null);
+    throw unusable("it contains no private key", null);
   }
 
   private PrivateKeyInfo decrypt(Object encrypted, PemFile password) throws IOException {
     // The JDK does not support all ciphers of openssl. Loading this provider takes a while.
     Provider ciphers = new BouncyCastleProvider();
-    // What openssl gets from a terminal, too, is UTF-8.
+    // The password is UTF-8, as it is when openssl reads it from a terminal.
     String text = new String(withoutMark(password.content()).getBytes(ISO_8859_1), UTF_8);
     char[] secret = text.lines().findFirst().orElse("").toCharArray();
     try {
@@ -137,15 +172,15 @@ record PemFile(Path path, String content) {
       }
     } catch (IOException | RuntimeException e) {
       // The parser throws exceptions of many kinds for unexpected bytes.
-      throw unusable("it is damaged or not whole", e);
+      throw unusable("it is damaged or incomplete", e);
     }
     return objects;
   }
 
   /**
-   * Puts each beginning of an object on a line of its own, where alone the parser finds it. Editors
-   * put a byte-order mark before the first one, and {@code cat} joins two files of which the first
-   * has no line break at its end: an authority would be missing without a word.
+   * Moves each BEGIN marker to the start of a line, because the parser would silently skip that
+   * object otherwise. Some editors write a byte order mark before the first marker, and {@code cat}
+   * joins two markers if a file does not end in a line break.
    */
   private static String withLineBreaks(String content) {
     return withoutMark(content).replace("----------BEGIN ", "-----\n-----BEGIN ");
@@ -157,7 +192,7 @@ record PemFile(Path path, String content) {
         : content;
   }
 
-  /** Passes over parameters that other servers keep in the file of their certificate. */
+  /** Skips the Diffie-Hellman parameters that other servers keep in their certificate file. */
   private static final class Parser extends PEMParser {
     Parser(String content) {
       super(new StringReader(content));
@@ -173,21 +208,25 @@ record PemFile(Path path, String content) {
     }
   }
 
-  /** The revocation lists in it, in DER or PEM. */
-  List<X509CRL> revocations() throws IOException {
+  /** The serial numbers in the file's revocation lists, which may be DER or PEM. */
+  Set<BigInteger> revokedSerials() throws IOException {
     try {
-      List<X509CRL> lists = new ArrayList<>();
-      for (var list :
+      Collection<? extends CRL> lists =
           CertificateFactory.getInstance("X.509")
-              .generateCRLs(new ByteArrayInputStream(content.getBytes(ISO_8859_1)))) {
-        lists.add((X509CRL) list);
-      }
+              .generateCRLs(new ByteArrayInputStream(content.getBytes(ISO_8859_1)));
       if (lists.isEmpty()) {
-        throw unusable("it has no revocation list", null);
+        throw unusable("it contains no revocation list", null);
       }
-      return lists;
+      Set<BigInteger> serials = new LinkedHashSet<>();
+      for (CRL list : lists) {
+        Set<? extends X509CRLEntry> entries = ((X509CRL) list).getRevokedCertificates();
+        if (entries != null) {
+          entries.forEach(entry -> serials.add(entry.getSerialNumber()));
+        }
+      }
+      return serials;
     } catch (GeneralSecurityException e) {
-      throw unusable("it is no revocation list", e);
+      throw unusable("it is not a revocation list", e);
     }
   }
 

@@ -17,10 +17,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** TLS as the server's options describe it, from PEM files that are read again when they change. */
@@ -31,8 +34,9 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   private final TlsOptions options;
   private final Scheduler scheduler;
   private final EventLog log;
+  private final TrustedCas systemCas = new SystemCas(System.getenv());
 
-  // Both guarded by this. Each role is opened once, so that its files are checked once.
+  // Both fields are guarded by this. Each role is opened once, so that its files are checked once.
   private final Map<Role, ReloadingEngines> opened = new EnumMap<>(Role.class);
   private @Nullable Lane lane;
 
@@ -50,7 +54,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     if (known != null) {
       return known;
     }
-    SslContextFactory factory = SslContextFactory.of(role, options, AddressCheck.Names.SYSTEM);
+    SslContextFactory factory =
+        SslContextFactory.of(role, options, systemCas, InstantSource.system());
     if (factory.credentials().orElse(null) instanceof Credentials.Generated generated) {
       generate(generated);
     }
@@ -62,6 +67,14 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     ReloadingEngines engines = ReloadingEngines.open(factory, scheduler, present, log);
     opened.put(role, engines);
     return engines;
+  }
+
+  @Override
+  public SSLContext clientContext(List<X509Certificate> trustedCas) {
+    return ClientContexts.create(
+        null,
+        trustedCas.isEmpty() ? systemCas : TrustedCas.of(trustedCas, "the service's CA file"),
+        false);
   }
 
   @Override
@@ -96,7 +109,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     log.warn(
         "automatically generate certificates",
         field("certificate-file", wanted.certificate().toString()));
-    // Within the data directory, which may not exist yet and is for its owner only.
+    // This may create the data directory, which only its owner may read.
     Files.createDirectories(
         wanted.folder(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -105,8 +118,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   }
 
   /**
-   * Whether an earlier start has left both files, whole. Clients may have copied the certificate,
-   * so it is used until it expires.
+   * Whether both files exist from an earlier start and are intact. Clients may have copied the
+   * certificate, so it is used until it expires.
    */
   private static boolean isUsable(Credentials.Generated wanted) {
     try {

@@ -58,7 +58,7 @@ public record Protocols(List<String> versions, List<String> suites) {
   }
 
   /**
-   * Parses them in the form of etcd's options.
+   * Parses the settings in the form of etcd's options.
    *
    * @param min the lowest version
    * @param max the highest version; empty for the newest
@@ -111,7 +111,7 @@ public record Protocols(List<String> versions, List<String> suites) {
       throw new IOException(
           "the Java runtime has disabled all of --cipher-suites="
               + String.join(",", suites)
-              + "; it has "
+              + "; choose from "
               + KNOWN.stream()
                   .filter(suite -> suite.contains("_WITH_") && available.contains(suite))
                   .sorted()
@@ -119,7 +119,10 @@ public record Protocols(List<String> versions, List<String> suites) {
     }
   }
 
-  /** Applies them to {@code engine}. Suites that the JDK has disabled as unsafe stay disabled. */
+  /**
+   * Applies the settings to {@code engine}. Suites that the JDK has disabled as unsafe stay
+   * disabled.
+   */
   void apply(SSLEngine engine) {
     engine.setEnabledProtocols(versions.toArray(String[]::new));
     if (suites.isEmpty()) {

@@ -19,18 +19,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engines of one role, from files that may change.
+ * The engines of one role, created from files that may change.
  *
- * <p>The files are read twice a second and compared by content, because modification times prove
- * little where files are exchanged through symbolic links. Changed files are used completely or not
- * at all.
+ * <p>The files are read twice a second and compared by content, because modification times are
+ * unreliable when files are replaced through symbolic links. Changed files are used completely or
+ * not at all.
  */
 final class ReloadingEngines implements TlsEngines {
   private static final long PERIOD_NANOS = 500_000_000;
@@ -41,26 +40,16 @@ final class ReloadingEngines implements TlsEngines {
   private final EventLog log;
 
   // Written by the lane, read by every thread that creates an engine; each uses the newest.
-  private volatile Loaded loaded;
+  private volatile SessionScope loaded;
 
   // Owned by the lane after the first check.
   private Map<Path, PemFile> latest;
-  private @Nullable String complaint;
-
-  /** The context for new connections, and the expiry of this member's certificate. */
-  private record Loaded(SSLContext context, Optional<Instant> validUntil) {
-    static Loaded of(SslContextFactory factory, Map<Path, PemFile> files) throws IOException {
-      X509Certificate own = factory.certificate(files);
-      return new Loaded(
-          factory.context(files),
-          Optional.ofNullable(own).map(certificate -> certificate.getNotAfter().toInstant()));
-    }
-  }
+  private @Nullable String lastWarning;
 
   private ReloadingEngines(
       SslContextFactory factory,
       Map<Path, PemFile> files,
-      Loaded loaded,
+      SessionScope loaded,
       Scheduler scheduler,
       Lane lane,
       EventLog log) {
@@ -72,48 +61,48 @@ final class ReloadingEngines implements TlsEngines {
     this.log = log;
   }
 
-  /** Reads the files, and checks them periodically from now on. */
+  /** Reads the files, and starts to check them periodically. */
   static ReloadingEngines open(
       SslContextFactory factory, Scheduler scheduler, Lane lane, EventLog log) throws IOException {
     Map<Path, PemFile> files = factory.read();
     ReloadingEngines engines =
-        new ReloadingEngines(factory, files, Loaded.of(factory, files), scheduler, lane, log);
+        new ReloadingEngines(factory, files, factory.load(files), scheduler, lane, log);
     engines.warnIfExpired();
     if (!files.isEmpty()) {
-      engines.lookLater();
+      engines.scheduleCheck();
     }
     return engines;
   }
 
-  private void lookLater() {
-    var _ = scheduler.after(PERIOD_NANOS, lane, this::look);
+  private void scheduleCheck() {
+    var _ = scheduler.after(PERIOD_NANOS, lane, this::check);
   }
 
-  private void look() {
+  private void check() {
     refresh();
-    lookLater();
+    scheduleCheck();
   }
 
-  /** Uses changed files, completely or not at all. On the lane. */
+  /** Loads changed files, completely or not at all. Runs on the lane. */
   void refresh() {
     try {
       Map<Path, PemFile> files = factory.read();
       if (!files.equals(latest)) {
-        latest = files; // Also if they are invalid: they are tried once, and reported once.
-        loaded = Loaded.of(factory, files);
+        latest = files; // Invalid files are tried and reported only once.
+        loaded = factory.load(files);
         log.info("loaded changed TLS files", describe());
         warnIfExpired();
       }
-      complaint = null;
+      lastWarning = null;
     } catch (IOException | RuntimeException e) {
-      // Libraries throw what they like at damaged files; the next look must follow in any case.
-      complain(String.valueOf(e.getMessage()));
+      // Libraries throw unchecked exceptions for damaged files, which must not stop the checks.
+      warnOnce(String.valueOf(e.getMessage()));
     }
   }
 
-  private void complain(String reason) {
-    if (!reason.equals(complaint)) {
-      complaint = reason;
+  private void warnOnce(String reason) {
+    if (!reason.equals(lastWarning)) {
+      lastWarning = reason;
       log.warn(
           "cannot use changed TLS files; new connections still use the previous ones",
           field("role", nameOf(factory.role())),
@@ -131,7 +120,9 @@ final class ReloadingEngines implements TlsEngines {
 
   private void warnIfExpired() {
     if (validUntil().filter(end -> end.isBefore(Instant.now())).isPresent()) {
-      log.warn("the certificate of this member has expired; others refuse it", describe());
+      log.warn(
+          "the certificate of this member has expired; renew it, because others refuse it",
+          describe());
     }
   }
 
@@ -145,10 +136,10 @@ final class ReloadingEngines implements TlsEngines {
 
   @Override
   public SSLEngine engine(String remoteHost, int remotePort) {
-    return factory.engine(loaded.context(), remoteHost, remotePort);
+    return factory.engine(loaded, remoteHost, remotePort);
   }
 
-  /** When the certificate that new connections show expires; empty if they show none. */
+  /** When the certificate that new connections present expires; empty if they present none. */
   Optional<Instant> validUntil() {
     return loaded.validUntil();
   }
@@ -168,7 +159,7 @@ final class ReloadingEngines implements TlsEngines {
     } catch (SSLPeerUnverifiedException e) {
       return Optional.empty(); // The JDK reports a missing certificate by this exception.
     } catch (CertificateParsingException e) {
-      throw new IllegalStateException("a certificate was verified and cannot be read", e);
+      throw new IllegalStateException("cannot parse a certificate that was verified", e);
     }
   }
 }

@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the only certificate, even if the other side names other authorities: its log then says
- * that it rejects this certificate, and not that there was none.
+ * Presents the member's only certificate, whatever its key usage and whichever CAs the remote side
+ * requests. The remote log then says why this certificate is refused, not that there was none.
  */
 final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";

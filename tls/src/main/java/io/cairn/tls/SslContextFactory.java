@@ -2,60 +2,50 @@
 package io.cairn.tls;
 
 import io.cairn.spi.tls.TlsProvider.Role;
-import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509CRL;
-import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.KeyManager;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings of one role, and how they follow from the contents of files.
+ * Creates the TLS contexts and engines of one role from the contents of its files.
  *
  * @param role the role
  * @param credentials the certificate of this member
  * @param port the operator's other settings for these connections
- * @param protocols the versions and suites
- * @param names looks up names
+ * @param protocols the versions and cipher suites
+ * @param systemCas the CAs that are trusted if {@code port} names no CA file
+ * @param clock the time at which certificates must be valid
  */
 record SslContextFactory(
     Role role,
     Optional<Credentials> credentials,
     TlsOptions.Port port,
     Protocols protocols,
-    AddressCheck.Names names) {
+    TrustedCas systemCas,
+    InstantSource clock) {
   private static final String HTTP2 = "h2";
   private static final String HTTP1 = "http/1.1";
 
-  /**
-   * How long a client may resume a session that an earlier handshake has verified. That saves
-   * signatures when connections follow each other closely; a certificate may expire meanwhile.
-   */
-  private static final int SESSION_SECONDS = 60;
-
-  static SslContextFactory of(Role role, TlsOptions options, AddressCheck.Names names) {
+  static SslContextFactory of(
+      Role role, TlsOptions options, TrustedCas systemCas, InstantSource clock) {
     TlsOptions.Port port = role == Role.CLIENT_LISTENER ? options.clients() : options.peers();
     return new SslContextFactory(
         role,
         role == Role.PEER_CONNECTION ? port.dialer() : port.listener(),
         port,
         options.protocols(),
-        names);
+        systemCas,
+        clock);
   }
 
   /** Reads all files that the role needs. */
@@ -74,37 +64,24 @@ record SslContextFactory(
     return files;
   }
 
-  /** The context for new connections. */
-  SSLContext context(Map<Path, PemFile> files) throws IOException {
-    KeyManager[] keys = new KeyManager[0];
-    if (credentials.isPresent()) {
-      keys = new KeyManager[] {new SingleKeyManager(ownMaterial(files))};
-    } else if (role != Role.PEER_CONNECTION) {
+  /** The contexts for new connections, from the result of {@link #read}. */
+  SessionScope load(Map<Path, PemFile> files) throws IOException {
+    if (credentials.isEmpty() && role != Role.PEER_CONNECTION) {
       throw new IOException("TLS needs a certificate and a key, and none are configured");
     }
-    List<X509CRL> revoked =
-        port.revoked().isPresent() ? file(files, port.revoked().get()).revocations() : List.of();
-    Checks checks = port.checks();
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          keys,
-          new TrustManager[] {
-            new PeerTrustManager(authorities(files), revoked, checks, new AddressCheck(names))
-          },
-          null);
-      protocols.check(context);
-      context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
-      context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("TLS cannot be set up: " + e.getMessage(), e);
-    }
-  }
-
-  /** The certificate of this member, if it has one for this role. */
-  @Nullable X509Certificate certificate(Map<Path, PemFile> files) throws IOException {
-    return credentials.isPresent() ? ownMaterial(files).certificate() : null;
+    Optional<Path> caFile = port.authorities();
+    Optional<Path> crlFile = port.revoked();
+    SessionScope scope =
+        new SessionScope(
+            credentials.isPresent() ? ownMaterial(files) : null,
+            new PeerTrustManager.Rules(
+                caFile.isPresent() ? file(files, caFile.get()).trustedCas() : systemCas,
+                crlFile.isPresent() ? file(files, crlFile.get()).revokedSerials() : Set.of(),
+                port.checks(),
+                AddressCheck.Resolver.SYSTEM,
+                clock));
+    protocols.check(scope.shared());
+    return scope;
   }
 
   private KeyMaterial ownMaterial(Map<Path, PemFile> files) throws IOException {
@@ -123,28 +100,12 @@ record SslContextFactory(
     return file;
   }
 
-  private X509TrustManager authorities(Map<Path, PemFile> files)
-      throws IOException, GeneralSecurityException {
-    @Nullable KeyStore trusted = null; // null means the authorities of the Java runtime
-    if (port.authorities().isPresent()) {
-      trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
-      for (X509Certificate each : file(files, port.authorities().get()).certificates()) {
-        trusted.setCertificateEntry("authority-" + trusted.size(), each);
-      }
-    }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(trusted);
-    for (TrustManager each : factory.getTrustManagers()) {
-      if (each instanceof X509TrustManager manager) {
-        return manager;
-      }
-    }
-    throw new GeneralSecurityException("the Java runtime cannot verify certificates");
-  }
-
-  /** An engine of {@code context}, ready for its handshake. */
-  SSLEngine engine(SSLContext context, String remoteHost, int remotePort) {
+  /** An engine that is ready for its handshake. */
+  SSLEngine engine(SessionScope scope, String remoteHost, int remotePort) {
+    // A resumed session would skip the address check, and may come from another address.
+    boolean checksAddress =
+        role != Role.PEER_CONNECTION && port.demandsCertificates() && port.checks().address();
+    SSLContext context = checksAddress ? scope.isolated() : scope.shared();
     SSLEngine engine = context.createSSLEngine(remoteHost, remotePort);
     engine.setUseClientMode(role == Role.PEER_CONNECTION);
     protocols.apply(engine);

@@ -10,11 +10,11 @@ import io.cairn.spi.tls.TlsProvider;
 /** Offers TLS from PEM files to a distribution, which provides {@link TlsOptions}. */
 @Module
 public interface TlsModule {
-  /** The only provider. */
+  /** Binds the only provider. */
   @Binds
   TlsProvider bind(PemTlsProvider provider);
 
-  /** Reports the expiry of its certificates. */
+  /** Reports the expiry of the provider's certificates. */
   @Binds
   @IntoSet
   MetricSource metrics(PemTlsProvider provider);

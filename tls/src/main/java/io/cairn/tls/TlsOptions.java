@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * The TLS settings of a member.
  *
- * @param clients for connections of clients
- * @param peers for connections between members
- * @param protocols the versions and suites of both
+ * @param clients the settings for client connections
+ * @param peers the settings for peer connections
+ * @param protocols the versions and cipher suites of both
  */
 public record TlsOptions(Port clients, Port peers, Protocols protocols) {
 
@@ -19,9 +19,9 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
    *
    * @param listener the certificate for accepted connections
    * @param dialer the certificate for outgoing connections
-   * @param authorities a bundle of trusted authorities; without it those of the Java runtime
-   * @param revoked a list of revoked certificates
-   * @param checks further requirements for the other side
+   * @param authorities the file of trusted CAs; without it, the system's CAs are trusted
+   * @param revoked the certificate revocation list
+   * @param checks further requirements for the remote side
    */
   public record Port(
       Optional<Credentials> listener,
@@ -41,12 +41,12 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
   }
 
   /**
-   * Requirements for the other side.
+   * Requirements for the remote side.
    *
    * @param identifies whether clients are authenticated by their certificate
    * @param commonNames the accepted common names; empty for all
-   * @param hostNames the accepted host names, one of which a certificate must cover; empty for all
-   * @param address whether a certificate must cover the address that its owner connects from
+   * @param hostNames the accepted host names, one of which a certificate must match; empty for all
+   * @param address whether a certificate must match the address that its owner connects from
    * @param trustsListeners whether outgoing connections accept any certificate
    */
   public record Checks(
@@ -55,10 +55,10 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
       List<String> hostNames,
       boolean address,
       boolean trustsListeners) {
-    /** Any certificate of a trusted authority is accepted. */
+    /** Any certificate of a trusted CA is accepted. */
     public static final Checks NONE = new Checks(false, List.of(), List.of(), false, false);
 
-    /** Copies the lists, of which one at most may have entries. */
+    /** Copies the lists, of which at most one may have entries. */
     public Checks {
       commonNames = List.copyOf(commonNames);
       hostNames = List.copyOf(hostNames);
@@ -75,7 +75,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
 
   /** The source of a certificate and its key. */
   public sealed interface Credentials {
-    /** The certificate, followed by the chain to its authority. */
+    /** The certificate, followed by its intermediate CAs. */
     Path certificate();
 
     /** The key. */
@@ -97,7 +97,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
     /**
      * Files that are created if they do not exist, with a self-signed certificate.
      *
-     * @param folder their folder
+     * @param folder their directory
      * @param hosts the host names and addresses of the certificate
      * @param days how long it is valid
      */

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * TLS from PEM files, renewed whenever they change.
+ * TLS from PEM files, which are reloaded whenever they change.
  *
  * <ul>
- *   <li>{@code TlsOptions} names the files and the requirements for the other side.
- *   <li>A {@code SslContextFactory} creates the JDK's TLS context of a role from the contents of
- *       its files; {@code ReloadingEngines} replaces it when they change.
- *   <li>{@code PeerTrustManager} decides whether a certificate is accepted: chain, revocation,
- *       names, address.
+ *   <li>{@code TlsOptions} names the files and the requirements for the remote side.
+ *   <li>{@code SslContextFactory} creates the JDK's contexts and engines for a role from the
+ *       contents of its files. {@code ReloadingEngines} replaces them when the files change, and
+ *       {@code SessionScope} when a certificate in a resumable session expires.
+ *   <li>{@code PeerTrustManager} decides whether a certificate is accepted. It checks revocation,
+ *       names and the address, and has {@code ChainVerifier} check the chain by Go's rules.
+ *   <li>{@code ClientContexts} applies the same rules to services outside the cluster.
  *   <li>{@code CertificateAuthority} creates certificates.
  * </ul>
  *
- * <p>This package knows no sockets and no transport. Handshakes are the JDK's; certificates and
- * keys are read and created with BouncyCastle.
+ * <p>This package opens no sockets and knows no transport. The JDK performs the handshakes.
+ * BouncyCastle decodes and creates certificates and keys.
  *
  * <p>Start reading at {@code PemTlsProvider}.
  */

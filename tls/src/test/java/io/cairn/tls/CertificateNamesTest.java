@@ -68,8 +68,8 @@ final class CertificateNamesTest {
                 .issue("m", List.of("m1.example.com", "*.zone.example"), Purpose.MEMBER, 1)
                 .certificate());
 
-    assertThat(names.cover("m1.example.com.")).isTrue();
-    assertThat(names.cover("a.zone.example.")).isTrue();
-    assertThat(names.cover("m2.example.com.")).isFalse();
+    assertThat(names.matches("m1.example.com.")).isTrue();
+    assertThat(names.matches("a.zone.example.")).isTrue();
+    assertThat(names.matches("m2.example.com.")).isFalse();
   }
 }

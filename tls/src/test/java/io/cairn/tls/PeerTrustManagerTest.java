@@ -17,18 +17,20 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLException;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.X509v2CRLBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PeerTrustManagerTest {
   private static final CertificateAuthority AUTHORITY = CertificateAuthority.create("ca", 10);
 
   /** Name look-ups for tests, which must not use real ones. */
-  private static final AddressCheck.Names NAMES =
-      new AddressCheck.Names() {
+  private static final AddressCheck.Resolver NAMES =
+      new AddressCheck.Resolver() {
         private final Map<String, String> addresses = Map.of("a.example", "10.0.0.1");
 
         @Override
@@ -100,14 +102,13 @@ final class PeerTrustManagerTest {
         .hasStackTraceContaining("x509: certificate has expired or is not yet valid");
   }
 
-  @Test
-  void revokedCertificateIsRefused() throws Exception {
+  /** As in etcd, only the serial number counts. */
+  @ParameterizedTest
+  @ValueSource(strings = {"CN=ca", "CN=another CA"})
+  void revokedCertificateIsRefused(String issuer) throws Exception {
     CertificateFolder files = new CertificateFolder(folder).write(AUTHORITY, AUTHORITY);
     X509Certificate revoked = PemFile.read(files.certificate()).certificates().getFirst();
-    X509v2CRLBuilder list =
-        new X509v2CRLBuilder(
-            new JcaX509CertificateHolder(AUTHORITY.material().certificate()).getSubject(),
-            revoked.getNotBefore());
+    X509v2CRLBuilder list = new X509v2CRLBuilder(new X500Name(issuer), revoked.getNotBefore());
     list.addCRLEntry(revoked.getSerialNumber(), revoked.getNotBefore(), 0);
     try (OutputStream out = Files.newOutputStream(files.revoked())) {
       out.write(
@@ -128,7 +129,11 @@ final class PeerTrustManagerTest {
     accepted("10.0.0.1", "10.0.0.1");
     accepted("10.0.0.1", "a.example");
     accepted("10.0.0.2", "*.zone.example");
+    accepted("10.0.0.2", "*.example");
+    accepted("10.0.0.2", "B.zone.example");
+    accepted("localhost");
     accepted("10.0.0.1", "10.0.0.9", "a.example");
+    refused("tls: \"10.0.0.3\" does not match any of DNSNames [*.0.3]", "10.0.0.3", "*.0.3");
     refused("x509: certificate is valid for 10.0.0.1, not 10.0.0.2", "10.0.0.2", "10.0.0.1");
     refused(
         "tls: \"10.0.0.3\" does not match any of DNSNames [a.example]", "10.0.0.3", "a.example");
@@ -142,7 +147,7 @@ final class PeerTrustManagerTest {
     CertificateNames names = names(hosts);
     assertThatThrownBy(() -> new AddressCheck(NAMES).verify(names, remote))
         .isInstanceOf(CertificateException.class)
-        .hasMessage(message);
+        .hasMessageStartingWith(message + "; add the address");
   }
 
   private static CertificateNames names(String... hosts) throws Exception {

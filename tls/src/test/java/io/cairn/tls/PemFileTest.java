@@ -98,7 +98,7 @@ final class PemFileTest {
       PemFile key = PemFile.read(resource(other));
       assertThatThrownBy(() -> KeyMaterial.of(certificate, key, null))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("is not that of the certificate in");
+          .hasMessageContaining("does not match the certificate in");
     }
   }
 

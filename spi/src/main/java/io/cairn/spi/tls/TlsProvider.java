@@ -3,9 +3,15 @@ package io.cairn.spi.tls;
 
 import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Holds the certificates of this member and the authorities that it trusts (K1-K7).
+ * Holds the certificates of this member and the CAs that it trusts (K1-K7).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> May read files. <b>Failure.</b> {@link IOException}
  * naming the file or the setting that cannot be used.
@@ -39,6 +45,36 @@ public interface TlsProvider {
   /** Loads what connections of {@code role} need (K1). */
   TlsEngines open(Role role) throws IOException;
 
-  /** Looks for renewed certificates, keys and authorities now (K7), without waiting for them. */
+  /**
+   * A context for connections to a service outside the cluster, such as a token issuer. It presents
+   * no certificate. The caller enables host name verification, as HTTPS clients do by default.
+   *
+   * <p>By default the JDK verifies the server's certificate. A provider with its own rules for
+   * certificates applies them here too.
+   *
+   * @param trustedCas the CAs to trust; if there are none, the provider's default CAs
+   */
+  default SSLContext clientContext(List<X509Certificate> trustedCas) throws IOException {
+    try {
+      KeyStore store = null;
+      if (!trustedCas.isEmpty()) {
+        store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (X509Certificate each : trustedCas) {
+          store.setCertificateEntry("ca-" + store.size(), each);
+        }
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+    }
+  }
+
+  /** Looks for renewed certificates, keys and CAs now (K7), without waiting for them. */
   void refresh();
 }

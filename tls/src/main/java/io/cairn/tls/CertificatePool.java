@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Certificates by their subject: trusted CAs, or intermediates from a handshake. Immutable. */
+final class CertificatePool {
+  private final Map<String, List<ParsedCertificate>> bySubject = new LinkedHashMap<>();
+
+  /** Why the certificates of a subject were left out. */
+  private final Map<String, String> malformed = new LinkedHashMap<>();
+
+  private CertificatePool() {}
+
+  static CertificatePool of(List<ParsedCertificate> certificates) {
+    CertificatePool pool = new CertificatePool();
+    certificates.forEach(pool::add);
+    return pool;
+  }
+
+  /** A pool of trusted CAs. A malformed one fails only the chains that need it. */
+  static CertificatePool ofTrusted(Collection<X509Certificate> certificates) {
+    CertificatePool pool = new CertificatePool();
+    for (X509Certificate each : new LinkedHashSet<>(certificates)) {
+      try {
+        pool.add(ParsedCertificate.parse(each));
+      } catch (CertificateParsingException e) {
+        pool.malformed.put(
+            ParsedCertificate.encoded(each.getSubjectX500Principal()),
+            String.valueOf(e.getMessage()));
+      }
+    }
+    return pool;
+  }
+
+  private void add(ParsedCertificate certificate) {
+    if (!contains(certificate)) {
+      bySubject.computeIfAbsent(certificate.subject(), _ -> new ArrayList<>()).add(certificate);
+    }
+  }
+
+  boolean contains(ParsedCertificate certificate) {
+    return bySubject.getOrDefault(certificate.subject(), List.of()).stream()
+        .anyMatch(each -> each.x509().equals(certificate.x509()));
+  }
+
+  /** The certificates that have the name of the issuer of {@code child}, the likeliest first. */
+  List<ParsedCertificate> listIssuers(ParsedCertificate child) {
+    return bySubject.getOrDefault(child.issuer(), List.of()).stream()
+        .sorted(Comparator.comparing(each -> !each.isLikelyIssuerOf(child)))
+        .toList();
+  }
+
+  /** The reason for which an issuer of {@code child} was left out; null if none was. */
+  @Nullable CertificateException findMalformedIssuer(ParsedCertificate child) {
+    String reason = malformed.get(child.issuer());
+    return reason == null ? null : new CertificateParsingException(reason);
+  }
+}

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1BitString;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.ASN1TaggedObject;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A certificate with the fields that verification reads. Parsing fails where Go's parser fails; the
+ * JDK ignores a malformed extension unless it is critical. Immutable.
+ */
+final class ParsedCertificate {
+  /** The extensions that may be critical whatever they contain. */
+  private static final List<ASN1ObjectIdentifier> UNDERSTOOD =
+      List.of(
+          Extension.basicConstraints,
+          Extension.cRLDistributionPoints,
+          Extension.certificatePolicies,
+          Extension.extendedKeyUsage,
+          Extension.inhibitAnyPolicy,
+          Extension.keyUsage,
+          Extension.policyConstraints,
+          Extension.policyMappings);
+
+  /** RFC 5280 forbids marking these as critical. */
+  private static final List<ASN1ObjectIdentifier> NEVER_CRITICAL =
+      List.of(
+          Extension.authorityInfoAccess,
+          Extension.authorityKeyIdentifier,
+          Extension.subjectKeyIdentifier);
+
+  private final X509Certificate x509;
+  private final String subject;
+  private final String issuer;
+  private final CertificateNames names;
+  private final @Nullable BasicConstraints basicConstraints;
+  private final int keyUsage;
+  private final List<KeyPurposeId> purposes;
+  private final @Nullable NameConstraints nameConstraints;
+  private final CertificatePolicies policies;
+  private final @Nullable ASN1OctetString keyId;
+  private final @Nullable ASN1OctetString issuerKeyId;
+  private final List<String> unhandledExtensions;
+
+  private ParsedCertificate(X509Certificate x509, CertificateNames names) throws IOException {
+    if (x509.getSerialNumber().signum() < 0) {
+      throw new IOException("negative serial number");
+    }
+    Signatures.checkKeyEncoding(x509.getPublicKey());
+    this.x509 = x509;
+    this.subject = encoded(x509.getSubjectX500Principal());
+    this.issuer = encoded(x509.getIssuerX500Principal());
+    this.names = names;
+    this.basicConstraints = parseBasicConstraints(x509);
+    ASN1BitString usage = ASN1BitString.getInstance(extension(x509, Extension.keyUsage));
+    this.keyUsage = usage == null ? 0 : usage.intValue();
+    this.purposes =
+        elements(x509, Extension.extendedKeyUsage).stream().map(KeyPurposeId::getInstance).toList();
+    ASN1Primitive constraints = extension(x509, Extension.nameConstraints);
+    this.nameConstraints = constraints == null ? null : NameConstraints.parse(constraints);
+    this.policies = CertificatePolicies.parse(x509);
+    this.keyId = ASN1OctetString.getInstance(extension(x509, Extension.subjectKeyIdentifier));
+    this.issuerKeyId = parseIssuerKeyId(x509);
+    this.unhandledExtensions = findUnhandled(x509, names, nameConstraints);
+  }
+
+  static ParsedCertificate parse(X509Certificate x509) throws CertificateParsingException {
+    try {
+      return new ParsedCertificate(x509, CertificateNames.of(x509));
+    } catch (IOException | RuntimeException e) {
+      // BouncyCastle reports unexpected structures by unchecked exceptions of several types.
+      throw malformed(x509, e);
+    }
+  }
+
+  static CertificateParsingException malformed(X509Certificate x509, Exception cause) {
+    return new CertificateParsingException(
+        "x509: cannot parse certificate %s: %s; reissue it"
+            .formatted(quote(x509.getSubjectX500Principal()), cause.getMessage()),
+        cause);
+  }
+
+  /** The decoded value of an extension; null if the certificate does not have it. */
+  static @Nullable ASN1Primitive extension(X509Certificate x509, ASN1ObjectIdentifier id)
+      throws IOException {
+    byte[] wrapped = x509.getExtensionValue(id.getId());
+    if (wrapped == null) {
+      return null;
+    }
+    byte[] value = ASN1OctetString.getInstance(wrapped).getOctets();
+    if (value.length == 0) {
+      throw new IOException("extension " + id + " is empty");
+    }
+    return ASN1Primitive.fromByteArray(value);
+  }
+
+  /** The elements of an extension that is a sequence; none if the certificate does not have it. */
+  static List<ASN1Encodable> elements(X509Certificate x509, ASN1ObjectIdentifier id)
+      throws IOException {
+    ASN1Primitive value = extension(x509, id);
+    return value == null ? List.of() : List.of(ASN1Sequence.getInstance(value).toArray());
+  }
+
+  /** Go compares names by their encoding; the JDK would ignore case, spaces and string types. */
+  static String encoded(X500Principal name) {
+    return new String(name.getEncoded(), ISO_8859_1);
+  }
+
+  private static @Nullable BasicConstraints parseBasicConstraints(X509Certificate x509)
+      throws IOException {
+    BasicConstraints parsed =
+        BasicConstraints.getInstance(extension(x509, Extension.basicConstraints));
+    if (parsed != null
+        && parsed.getPathLenConstraint() != null
+        && parsed.getPathLenConstraint().signum() < 0) {
+      throw new IOException("negative path length");
+    }
+    return parsed;
+  }
+
+  private static @Nullable ASN1OctetString parseIssuerKeyId(X509Certificate x509)
+      throws IOException {
+    for (ASN1Encodable field : elements(x509, Extension.authorityKeyIdentifier)) {
+      if (field instanceof ASN1TaggedObject tagged && tagged.hasContextTag(0)) {
+        return ASN1OctetString.getInstance(tagged, false);
+      }
+    }
+    return null;
+  }
+
+  private static List<String> findUnhandled(
+      X509Certificate x509, CertificateNames names, @Nullable NameConstraints constraints)
+      throws IOException {
+    List<String> unhandled = new ArrayList<>();
+    Set<String> critical = x509.getCriticalExtensionOIDs();
+    for (String each : critical == null ? Set.<String>of() : critical) {
+      ASN1ObjectIdentifier id = new ASN1ObjectIdentifier(each);
+      if (NEVER_CRITICAL.contains(id)) {
+        throw new IOException("extension " + id + " must not be critical");
+      }
+      boolean isHandled =
+          UNDERSTOOD.contains(id)
+              || (id.equals(Extension.subjectAlternativeName) && !names.altNames().isEmpty())
+              || (id.equals(Extension.nameConstraints)
+                  && constraints != null
+                  && constraints.isComplete());
+      if (!isHandled) {
+        unhandled.add(each);
+      }
+    }
+    return List.copyOf(unhandled);
+  }
+
+  X509Certificate x509() {
+    return x509;
+  }
+
+  /** The {@linkplain #encoded encoded} name of the subject. */
+  String subject() {
+    return subject;
+  }
+
+  /** The {@linkplain #encoded encoded} name of the issuer. */
+  String issuer() {
+    return issuer;
+  }
+
+  CertificateNames names() {
+    return names;
+  }
+
+  @Nullable NameConstraints nameConstraints() {
+    return nameConstraints;
+  }
+
+  CertificatePolicies policies() {
+    return policies;
+  }
+
+  /** The object identifiers of the critical extensions that verification does not implement. */
+  List<String> unhandledExtensions() {
+    return unhandledExtensions;
+  }
+
+  boolean isCa() {
+    return basicConstraints != null && basicConstraints.isCA();
+  }
+
+  /** Whether the key usage permits signing certificates. Go ignores all other key usages. */
+  boolean maySignCertificates() {
+    return keyUsage == 0 || (keyUsage & KeyUsage.keyCertSign) != 0;
+  }
+
+  /** Whether the path length constraint permits {@code count} intermediate CAs below this one. */
+  boolean permitsIntermediates(int count) {
+    return basicConstraints == null
+        || basicConstraints.getPathLenConstraint() == null
+        || count <= basicConstraints.getPathLenConstraint().longValue();
+  }
+
+  /** Whether the extended key usage permits {@code purpose}. */
+  boolean permits(KeyPurposeId purpose) {
+    return purposes.isEmpty()
+        || purposes.contains(purpose)
+        || purposes.contains(KeyPurposeId.anyExtendedKeyUsage);
+  }
+
+  /** Whether the key identifiers suggest that this certificate has issued {@code child}. */
+  boolean isLikelyIssuerOf(ParsedCertificate child) {
+    return Objects.equals(keyId, child.issuerKeyId);
+  }
+
+  /** Whether both certify the same names and key, as cross-signed certificates of one CA do. */
+  boolean isSameEntity(ParsedCertificate other) {
+    return subject.equals(other.subject)
+        && Arrays.equals(x509.getPublicKey().getEncoded(), other.x509.getPublicKey().getEncoded())
+        && names.equals(other.names);
+  }
+
+  /** The name of the issuer in quotes, for messages. */
+  String describeIssuer() {
+    return quote(x509.getIssuerX500Principal());
+  }
+
+  /** The name of the subject in quotes, for messages. */
+  @Override
+  public String toString() {
+    return quote(x509.getSubjectX500Principal());
+  }
+
+  private static String quote(X500Principal name) {
+    return Refusals.quote(name.getName());
+  }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Builds the reasons for which certificates are refused. A reason begins with etcd's wording, for
+ * which operators search, and ends with the remedy. Names come from the remote side, so they are
+ * shortened.
+ */
+final class Refusals {
+  private static final int NAME_CHARS_MAX = 256;
+  private static final int NAMES_MAX = 20;
+
+  private Refusals() {}
+
+  @SuppressWarnings("AnnotateFormatMethod") // This module does not depend on the annotation.
+  static CertificateException of(String format, Object... arguments) {
+    return new CertificateException(format.formatted(arguments));
+  }
+
+  static String quote(String name) {
+    return '"' + shorten(name) + '"';
+  }
+
+  static String list(List<String> names) {
+    return names.stream().limit(NAMES_MAX).map(Refusals::shorten).collect(Collectors.joining(", "))
+        + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+  }
+
+  private static String shorten(String name) {
+    return name.length() > NAME_CHARS_MAX ? name.substring(0, NAME_CHARS_MAX) + "..." : name;
+  }
+}

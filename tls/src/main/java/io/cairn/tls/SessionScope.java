@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies the context for new connections, so that a session is resumed only while its certificate
+ * chain is valid. Thread-safe.
+ *
+ * <p>The JDK does not consult the trust manager when it resumes a session. It also issues a new
+ * ticket each time and ignores the session timeout for tickets, so a client could stay in forever.
+ * But tickets and sessions belong to one {@link SSLContext}. That context is therefore replaced
+ * when the first certificate that it has accepted expires. Every client then performs one full
+ * handshake, and no state is kept per client.
+ */
+final class SessionScope {
+  /** The lifetime of cached sessions, and the lifetime that tickets announce. */
+  private static final int SESSION_SECONDS = 60;
+
+  private final @Nullable KeyMaterial own;
+  private final PeerTrustManager.Rules rules;
+
+  // Any thread may replace it. If two do so at once, one context serves a single connection.
+  private volatile Generation current;
+
+  private record Generation(SSLContext context, PeerTrustManager trust) {}
+
+  /** Connections present {@code own}, if there is one, and apply {@code rules}. */
+  SessionScope(@Nullable KeyMaterial own, PeerTrustManager.Rules rules) {
+    this.own = own;
+    this.rules = rules;
+    this.current = create(own, rules);
+  }
+
+  /** When the certificate that connections present expires; empty if they present none. */
+  Optional<Instant> validUntil() {
+    return Optional.ofNullable(own).map(each -> each.certificate().getNotAfter().toInstant());
+  }
+
+  /** A context that may resume the sessions of earlier connections. */
+  SSLContext shared() {
+    Generation generation = current;
+    if (generation.trust().hasAcceptedChainExpired()) {
+      generation = create(own, rules);
+      current = generation;
+    }
+    return generation.context();
+  }
+
+  /** A context that knows no earlier session, so that the remote side is verified again. */
+  SSLContext isolated() {
+    return create(own, rules).context();
+  }
+
+  private static Generation create(@Nullable KeyMaterial own, PeerTrustManager.Rules rules) {
+    PeerTrustManager trust = new PeerTrustManager(rules);
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          own == null ? new KeyManager[0] : new KeyManager[] {new SingleKeyManager(own)},
+          new TrustManager[] {trust},
+          null);
+      context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
+      context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
+      return new Generation(context, trust);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the Java runtime does not provide TLS", e);
+    }
+  }
+}

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.security.SignatureException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
+import java.util.List;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.RSASSAPSSparams;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.cert.CertException;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.crypto.util.PublicKeyFactory;
+import org.bouncycastle.operator.DefaultDigestAlgorithmIdentifierFinder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.bc.BcECContentVerifierProviderBuilder;
+
+/** The keys and signature algorithms that Go accepts in certificates. */
+final class Signatures {
+  private static final int RSA_BITS_MIN = 1024;
+
+  /** These two bound the time that the remote side can make one signature check take. */
+  private static final int RSA_BITS_MAX = 8192;
+
+  private static final int RSA_EXPONENT_BITS_MAX = 31;
+
+  private static final ASN1ObjectIdentifier ED25519 = new ASN1ObjectIdentifier("1.3.101.112");
+  private static final ASN1ObjectIdentifier P224 = SECObjectIdentifiers.secp224r1;
+
+  private static final List<ASN1ObjectIdentifier> CURVES =
+      List.of(
+          P224,
+          SECObjectIdentifiers.secp256r1,
+          SECObjectIdentifiers.secp384r1,
+          SECObjectIdentifiers.secp521r1);
+
+  private static final List<ASN1ObjectIdentifier> ALGORITHMS =
+      List.of(
+          PKCSObjectIdentifiers.sha256WithRSAEncryption,
+          PKCSObjectIdentifiers.sha384WithRSAEncryption,
+          PKCSObjectIdentifiers.sha512WithRSAEncryption,
+          X9ObjectIdentifiers.ecdsa_with_SHA256,
+          X9ObjectIdentifiers.ecdsa_with_SHA384,
+          X9ObjectIdentifiers.ecdsa_with_SHA512,
+          ED25519);
+
+  private Signatures() {}
+
+  /** Rejects the keys for which Go refuses a certificate even if no chain uses it. */
+  static void checkKeyEncoding(PublicKey key) throws IOException {
+    AlgorithmIdentifier type = info(key).getAlgorithm();
+    if (type.getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)
+        && CURVES.stream().noneMatch(curve -> curve.equals(type.getParameters()))) {
+      throw new IOException("unsupported elliptic curve");
+    }
+  }
+
+  /** Refuses a certificate of the remote side whose key is too expensive to use. */
+  static void checkKeySize(ParsedCertificate certificate) throws CertificateException {
+    if (certificate.x509().getPublicKey() instanceof RSAPublicKey rsa
+        && rsa.getModulus().bitLength() > RSA_BITS_MAX) {
+      throw Refusals.of(
+          "tls: certificate %s contains an RSA key larger than %d bits; reissue it with a smaller"
+              + " key",
+          certificate, RSA_BITS_MAX);
+    }
+  }
+
+  /** Refuses a certificate whose key must not be used to check signatures. */
+  static void checkKey(ParsedCertificate certificate) throws CertificateException {
+    PublicKey key = certificate.x509().getPublicKey();
+    ASN1ObjectIdentifier type = info(key).getAlgorithm().getAlgorithm();
+    boolean isSupported =
+        type.equals(X9ObjectIdentifiers.id_ecPublicKey)
+            || type.equals(ED25519)
+            || (type.equals(PKCSObjectIdentifiers.rsaEncryption)
+                && key instanceof RSAPublicKey rsa
+                && rsa.getModulus().bitLength() >= RSA_BITS_MIN
+                && rsa.getPublicExponent().bitLength() <= RSA_EXPONENT_BITS_MAX);
+    if (!isSupported) {
+      throw Refusals.of(
+          "x509: certificate %s has a weak or unsupported %s key; reissue it with an ECDSA, Ed25519"
+              + " or 2048-bit RSA key",
+          certificate, key.getAlgorithm());
+    }
+  }
+
+  /** Refuses a certificate that is signed with a weak or unknown algorithm. */
+  static void checkAlgorithm(ParsedCertificate certificate) throws CertificateException {
+    X509Certificate x509 = certificate.x509();
+    ASN1ObjectIdentifier algorithm = new ASN1ObjectIdentifier(x509.getSigAlgOID());
+    boolean isSupported =
+        algorithm.equals(PKCSObjectIdentifiers.id_RSASSA_PSS)
+            ? isSupportedPss(x509)
+            : ALGORITHMS.contains(algorithm);
+    if (!isSupported) {
+      throw Refusals.of(
+          "x509: cannot verify signature: certificate %s is signed with the insecure or unsupported"
+              + " algorithm %s; reissue it with SHA-256 (for RSA-PSS, with a salt of 32 bytes)",
+          certificate, x509.getSigAlgName());
+    }
+  }
+
+  /** The mask must use the hash of the message, and the salt must be as long as that hash. */
+  private static boolean isSupportedPss(X509Certificate x509) {
+    try {
+      RSASSAPSSparams pss = RSASSAPSSparams.getInstance(x509.getSigAlgParams());
+      if (pss == null) {
+        return false;
+      }
+      ASN1ObjectIdentifier hash = pss.getHashAlgorithm().getAlgorithm();
+      AlgorithmIdentifier maskHash =
+          AlgorithmIdentifier.getInstance(pss.getMaskGenAlgorithm().getParameters());
+      return maskHash != null
+          && hash.equals(maskHash.getAlgorithm())
+          && switch (pss.getSaltLength().intValueExact()) {
+            case 32 -> hash.equals(NISTObjectIdentifiers.id_sha256);
+            case 48 -> hash.equals(NISTObjectIdentifiers.id_sha384);
+            case 64 -> hash.equals(NISTObjectIdentifiers.id_sha512);
+            default -> false;
+          };
+    } catch (RuntimeException malformed) {
+      return false;
+    }
+  }
+
+  /** Refuses {@code child} unless it is signed with the key of {@code issuer}. */
+  static void verify(ParsedCertificate child, ParsedCertificate issuer)
+      throws CertificateException {
+    checkKey(issuer);
+    PublicKey key = issuer.x509().getPublicKey();
+    try {
+      if (!P224.equals(info(key).getAlgorithm().getParameters())) {
+        // The JDK remembers the result, so a client that returns costs no signature check.
+        child.x509().verify(key);
+      } else if (!P224Signature.isValid(child.x509(), info(key))) {
+        throw new SignatureException("the signature does not match");
+      }
+    } catch (GeneralSecurityException e) {
+      throw new CertificateException(
+          ("x509: certificate signed by unknown authority: %s is not signed with the key of the"
+                  + " known CA %s; trust the CA that issued it, or reissue it")
+              .formatted(child, issuer),
+          e);
+    }
+  }
+
+  private static SubjectPublicKeyInfo info(PublicKey key) {
+    return SubjectPublicKeyInfo.getInstance(key.getEncoded());
+  }
+
+  /** The JDK does not implement P-224. This class is loaded only if a CA uses that curve. */
+  private static final class P224Signature {
+    static boolean isValid(X509Certificate child, SubjectPublicKeyInfo key)
+        throws GeneralSecurityException {
+      try {
+        return new JcaX509CertificateHolder(child)
+            .isSignatureValid(
+                new BcECContentVerifierProviderBuilder(new DefaultDigestAlgorithmIdentifierFinder())
+                    .build(PublicKeyFactory.createKey(key)));
+      } catch (IOException | CertException | OperatorCreationException | RuntimeException e) {
+        throw new SignatureException(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/** The CAs at which a chain may end. Thread-safe. */
+interface TrustedCas {
+  /** The CAs. The first call may read files. */
+  CertificatePool pool();
+
+  /** The CAs that a listener names when it requests a client certificate. */
+  List<X509Certificate> advertised();
+
+  /** Where an operator adds a CA, for messages. */
+  String source();
+
+  /** Exactly these CAs, which come from {@code source}. */
+  static TrustedCas of(List<X509Certificate> certificates, String source) {
+    record Given(CertificatePool pool, List<X509Certificate> advertised, String source)
+        implements TrustedCas {}
+    return new Given(CertificatePool.ofTrusted(certificates), List.copyOf(certificates), source);
+  }
+}

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.BufferedReader;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+
+/** A real etcd on the loopback interface, which is asked for its verdict on certificates. */
+final class EtcdProcess implements AutoCloseable {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final int TIMEOUT_MILLIS = 30_000;
+  private static final int ATTEMPTS_MAX = 50;
+
+  private final Process process;
+  private final int clientPort = freePort();
+
+  /** Starts etcd with {@code options}, and waits for a log line with {@code ready}. */
+  private EtcdProcess(
+      Path program, Path directory, String scheme, String others, String ready, String... options)
+      throws IOException {
+    String clientUrl = scheme + "://127.0.0.1:" + clientPort;
+    String peerUrl = "http://127.0.0.1:" + freePort();
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                program.toString(),
+                "--data-dir=" + Files.createTempDirectory(directory, "etcd"),
+                "--listen-client-urls=" + clientUrl,
+                "--advertise-client-urls=" + clientUrl,
+                "--listen-peer-urls=" + peerUrl,
+                "--initial-advertise-peer-urls=" + peerUrl,
+                "--initial-cluster=default=" + peerUrl + others));
+    command.addAll(List.of(options));
+    process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    BufferedReader log = process.inputReader();
+    String last = "";
+    while (!last.contains(ready)) {
+      String line = log.readLine();
+      if (line == null) {
+        throw new IOException("etcd has exited: " + last);
+      }
+      last = line;
+    }
+    Thread.startVirtualThread(() -> drain(log));
+  }
+
+  private static void drain(BufferedReader log) {
+    try {
+      log.transferTo(Writer.nullWriter());
+    } catch (IOException closed) {
+      // The process has been destroyed.
+    }
+  }
+
+  /** An etcd that requires client certificates of the CAs in {@code caFile}. */
+  static EtcdProcess listening(Path program, Path caFile, String allowedHost) throws IOException {
+    Path directory = caFile.resolveSibling(".");
+    Path certificate = directory.resolve("etcd.crt");
+    Path key = directory.resolve("etcd.key");
+    new TestChain().material().write(certificate, key);
+    return new EtcdProcess(
+        program,
+        directory,
+        "https",
+        "",
+        "serving client traffic securely",
+        "--cert-file=" + certificate,
+        "--key-file=" + key,
+        "--trusted-ca-file=" + caFile,
+        "--enable-grpc-gateway=false",
+        allowedHost.isEmpty()
+            ? "--client-cert-auth"
+            : "--client-cert-allowed-hostname=" + allowedHost);
+  }
+
+  /** An etcd that takes {@code peer} for another member, and so dials it again and again. */
+  static EtcdProcess dialing(Path program, Path caFile, ServerSocket peer) throws IOException {
+    return new EtcdProcess(
+        program,
+        caFile.resolveSibling("."),
+        "http",
+        ",other=https://localhost:" + peer.getLocalPort(),
+        "starting an etcd server",
+        "--peer-trusted-ca-file=" + caFile);
+  }
+
+  static ServerSocket listen() throws IOException {
+    ServerSocket socket = new ServerSocket(0, 0, LOOPBACK);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    return socket;
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = listen()) {
+      return socket.getLocalPort();
+    }
+  }
+
+  /** Whether a {@linkplain #listening listening} etcd responds to a client with this chain. */
+  boolean acceptsClient(TestChain chain) throws IOException {
+    try (Socket socket = chain.presenter().getSocketFactory().createSocket(LOOPBACK, clientPort)) {
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      try {
+        socket.getOutputStream().write("GET /version HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+        return new String(socket.getInputStream().readNBytes(5), US_ASCII).equals("HTTP/");
+      } catch (SSLException | SocketException refused) {
+        return false;
+      }
+    }
+  }
+
+  /** Whether a {@linkplain #dialing dialing} etcd completes a handshake with this chain. */
+  boolean acceptsServer(TestChain chain, ServerSocket peer) throws IOException {
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      try (Socket socket = peer.accept()) {
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        handshake(chain.engine(false), socket);
+        return true;
+      } catch (SSLException refused) {
+        return false;
+      } catch (EOFException | SocketException abandoned) {
+        // A connection that ends without an alert is not a verdict: etcd has given up waiting.
+      }
+    }
+    throw new IOException("etcd has neither accepted nor refused the chain");
+  }
+
+  /** Sends each flight in one write, so that etcd's alert cannot be lost in a broken pipe. */
+  private static void handshake(SSLEngine engine, Socket socket) throws IOException {
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    ByteBuffer flight = ByteBuffer.allocate(1 << 17);
+    ByteBuffer ignored = ByteBuffer.allocate(1 << 17);
+    engine.beginHandshake();
+    while (engine.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
+      switch (engine.getHandshakeStatus()) {
+        case NEED_TASK -> engine.getDelegatedTask().run();
+        case NEED_WRAP -> engine.wrap(ByteBuffer.allocate(0), flight);
+        default -> {
+          socket.getOutputStream().write(flight.array(), 0, flight.position());
+          flight.clear();
+          byte[] header = new byte[5];
+          in.readFully(header);
+          int length = Short.toUnsignedInt(ByteBuffer.wrap(header).getShort(3));
+          byte[] record = Arrays.copyOf(header, header.length + length);
+          in.readFully(record, header.length, length);
+          engine.unwrap(ByteBuffer.wrap(record), ignored);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    var _ = process.destroyForcibly().onExit().join();
+  }
+}
