@@ -4,19 +4,26 @@ package io.cairn.authrbac;
 import dagger.Binds;
 import dagger.BindsOptionalOf;
 import dagger.Module;
+import dagger.Provides;
+import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.authrbac.login.RbacAuthenticator;
 import io.cairn.authrbac.login.SecretSource;
 import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
+import jakarta.inject.Singleton;
 
-/**
- * Offers users, roles and permissions to a distribution, which provides {@link
- * io.cairn.authrbac.login.LoginOptions}.
- */
+/** Offers users, roles and permissions to a distribution, which provides {@link LoginOptions}. */
 @Module
 public interface RbacModule {
+  /** Users, roles and permissions may take a sixth of the heap. */
+  @Provides
+  @Singleton
+  static RbacAccess rbac(IssuedTokens tokens, LoginOptions options) {
+    return new RbacAccess(tokens, options.heapBytes() / 6);
+  }
+
   /** Users, roles and permissions. */
   @Binds
   AccessControl access(RbacAccess access);
@@ -25,7 +32,7 @@ public interface RbacModule {
   @Binds
   Authenticator authenticator(RbacAuthenticator authenticator);
 
-  /** Passes the tokens that commands issue from the first to the second. */
+  /** Passes the tokens that commands issue from the state to the authenticator. */
   @Binds
   IssuedTokens issuedTokens(RbacAuthenticator authenticator);
 

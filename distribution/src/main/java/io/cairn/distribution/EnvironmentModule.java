@@ -153,7 +153,9 @@ public interface EnvironmentModule {
   /** For distributions with {@link io.cairn.authrbac.RbacModule}. */
   @Provides
   static LoginOptions loginOptions(ServerConfig config) {
-    return config.login();
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    long budget = config.memoryBytes();
+    return config.login().withHeapBytes(budget == 0 ? heapBytes : Math.min(heapBytes, budget / 2));
   }
 
   /** Known once the member's directory is open. */

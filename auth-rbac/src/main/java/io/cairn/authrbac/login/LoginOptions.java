@@ -6,26 +6,42 @@ import java.util.Optional;
 /**
  * How users log in.
  *
- * @param tokens what they get for their password
+ * @param tokens the kind of token that they get for their password
  * @param idleNanos how long a simple token is valid without being used
  * @param bcryptCost the cost of hashing a new password: the logarithm of the number of rounds
- * @param issuer whose tokens are accepted beside those of this cluster
+ * @param issuer an issuer whose tokens are accepted in addition to those of this cluster
+ * @param heapBytes the member's heap, of which logins, tokens, users and roles get fixed shares
  */
 public record LoginOptions(
-    TokenKind tokens, long idleNanos, int bcryptCost, Optional<IssuerOptions> issuer) {
+    TokenKind tokens,
+    long idleNanos,
+    int bcryptCost,
+    Optional<IssuerOptions> issuer,
+    long heapBytes) {
   /** The least cost that bcrypt allows. */
   public static final int COST_MIN = 4;
 
-  /** The greatest. */
+  /** The greatest cost that bcrypt allows. */
   public static final int COST_MAX = 31;
 
-  /** What etcd does without options. */
+  /** etcd's defaults. */
   public static final LoginOptions DEFAULT =
       new LoginOptions(new TokenKind.Simple(), 300_000_000_000L, 10);
+
+  /** Options for the heap of a server with the default memory budget. */
+  public LoginOptions(
+      TokenKind tokens, long idleNanos, int bcryptCost, Optional<IssuerOptions> issuer) {
+    this(tokens, idleNanos, bcryptCost, issuer, 192 << 20);
+  }
 
   /** Options without a token issuer. */
   public LoginOptions(TokenKind tokens, long idleNanos, int bcryptCost) {
     this(tokens, idleNanos, bcryptCost, Optional.empty());
+  }
+
+  /** These options for a heap of {@code bytes}. */
+  public LoginOptions withHeapBytes(long bytes) {
+    return new LoginOptions(tokens, idleNanos, bcryptCost, issuer, bytes);
   }
 
   /** Kinds of tokens. */

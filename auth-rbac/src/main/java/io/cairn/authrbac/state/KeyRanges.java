@@ -8,10 +8,11 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The union of ranges, as disjoint intervals that do not touch, ascending. */
 final class KeyRanges {
-  /** The least key that is not in the interval; empty if every greater key is. */
+  /** The end is exclusive. An empty end means that the interval has no upper bound. */
   private record Interval(Bytes begin, Bytes end) {
     private static Interval of(KeyRange range) {
       if (range.isSingle()) {
@@ -29,11 +30,11 @@ final class KeyRanges {
   }
 
   private final Bytes[] begins;
-  private final Interval[] intervals;
+  private final Bytes[] ends;
 
   private KeyRanges(List<Interval> intervals) {
-    this.intervals = intervals.toArray(Interval[]::new);
     this.begins = intervals.stream().map(Interval::begin).toArray(Bytes[]::new);
+    this.ends = intervals.stream().map(Interval::end).toArray(Bytes[]::new);
   }
 
   /** The union of {@code ranges}. */
@@ -56,23 +57,10 @@ final class KeyRanges {
     return new KeyRanges(united);
   }
 
-  /**
-   * Whether all keys of {@code range} are in the union. A range that ends before it begins has no
-   * keys; its first key decides then.
-   */
-  boolean covers(KeyRange range) {
-    int found = Arrays.binarySearch(begins, range.key());
+  /** The end of the interval that contains {@code key}: empty if it has none, null if none does. */
+  @Nullable Bytes endAround(Bytes key) {
+    int found = Arrays.binarySearch(begins, key);
     int at = found >= 0 ? found : -found - 2;
-    if (at < 0) {
-      return false;
-    }
-    Interval interval = intervals[at];
-    if (!interval.isOpen() && interval.end().compareTo(range.key()) <= 0) {
-      return false;
-    }
-    if (range.isSingle() || range.isVoid() || interval.isOpen()) {
-      return true;
-    }
-    return !range.isOpenEnded() && interval.end().compareTo(range.end()) >= 0;
+    return at >= 0 && (ends[at].isEmpty() || ends[at].compareTo(key) > 0) ? ends[at] : null;
   }
 }

@@ -19,29 +19,36 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Users with roles, and roles with permissions, as etcd has them. */
-@Singleton
 @ThreadSafe
 public final class RbacAccess implements AccessControl {
   private static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
   private static final AuthResult DONE = new AuthResult.Done(NO_HEADER);
 
   private final IssuedTokens tokens;
+  private final Admission admission;
 
   // Written by the apply lane, read by any thread; the state itself never changes.
   private volatile RbacState state = RbacState.empty();
 
-  /** Notifies {@code tokens} of the tokens that commands issue. */
-  @Inject
+  /** Access control without a limit on the memory of users and roles. */
   public RbacAccess(IssuedTokens tokens) {
+    this(tokens, Long.MAX_VALUE);
+  }
+
+  /**
+   * Creates empty access control.
+   *
+   * @param tokens is notified of the tokens that commands issue
+   * @param bytesMax the memory beyond which no users, roles and permissions are admitted
+   */
+  public RbacAccess(IssuedTokens tokens, long bytesMax) {
     this.tokens = tokens;
+    this.admission = new Admission(bytesMax, () -> state);
   }
 
   @Override
@@ -55,6 +62,11 @@ public final class RbacAccess implements AccessControl {
   }
 
   @Override
+  public Runnable admit(AuthRequest command) {
+    return admission.admit(command);
+  }
+
+  @Override
   public void load(StorageView view) {
     RbacState loaded = RbacState.empty();
     try (Cursor rows = view.scan(AccessTable.TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
@@ -62,19 +74,28 @@ public final class RbacAccess implements AccessControl {
         loaded = withRow(loaded, rows.key(), rows.value());
       }
     }
-    // A state of another member may lack what its entries did to tokens.
+    // The rows do not say which tokens have ended, so all that might have ended are dropped.
     tokens.clear();
-    state = loaded;
+    state = loaded.withoutOlderTokens();
     if (loaded.enabled()) {
       tokens.expectLogins();
     }
   }
 
-  private static RbacState withRow(RbacState loaded, Bytes key, Bytes value) {
+  /** Reuses unchanged users and roles, so that installing a snapshot does not double them. */
+  private RbacState withRow(RbacState loaded, Bytes key, Bytes value) {
     try {
       return switch (AccessTable.kindOf(key)) {
-        case USER -> loaded.with(UserRecord.decode(value));
-        case ROLE -> loaded.with(RoleRecord.decode(value));
+        case USER -> {
+          UserRecord user = UserRecord.decode(value);
+          User held = state.users().get(user.name());
+          yield loaded.with(held != null && held.stored().equals(user) ? held : new User(user, 0));
+        }
+        case ROLE -> {
+          RoleRecord role = RoleRecord.decode(value);
+          Role held = state.roles().get(role.name());
+          yield loaded.with(held != null && held.row().equals(value) ? held : Role.of(role));
+        }
         case SETTING ->
             key.equals(AccessTable.ENABLED)
                 ? loaded.withEnabled(value.byteAt(0) != 0)
@@ -100,26 +121,25 @@ public final class RbacAccess implements AccessControl {
         yield changed(state.withoutUser(name), batch);
       }
       case AuthRequest.UserChangePassword(String name, String hash) -> {
-        UserRecord user = requireUser(name);
+        UserRecord user = requireUser(name).stored();
         Bytes password = user.noPassword() ? Bytes.EMPTY : Bytes.utf8(hash);
-        yield put(new UserRecord(name, password, user.roles(), user.noPassword()), batch);
+        yield putWithNewPassword(
+            new UserRecord(user.name(), password, user.roles(), user.noPassword()), batch);
       }
       case AuthRequest.UserGrantRole(String name, String role) -> grant(name, role, batch);
       case AuthRequest.UserRevokeRole(String name, String role) -> revoke(name, role, batch);
       case AuthRequest.RoleAdd(String name) -> {
         refuseIf(name.isEmpty(), new Reason.RoleEmpty());
-        refuseIf(state.findRole(name) != null, new Reason.RoleExists());
-        yield put(new RoleRecord(name, List.of()), batch);
+        refuseIf(state.hasRole(name), new Reason.RoleExists());
+        yield put(Role.of(new RoleRecord(name, List.of())), batch);
       }
       case AuthRequest.RoleDelete(String name) -> deleteRole(name, batch);
       case AuthRequest.RoleGrantPermission(String role, @Nullable Permission permission) ->
           grantPermission(role, permission, batch);
       case AuthRequest.RoleRevokePermission(String name, KeyRange range) -> {
-        RoleRecord role = requireRole(name);
-        List<Permission> rest =
-            role.permissions().stream().filter(held -> !held.range().equals(range)).toList();
-        refuseIf(rest.size() == role.permissions().size(), new Reason.PermissionNotGranted());
-        yield put(new RoleRecord(name, rest), batch);
+        Role role = requireRole(name);
+        refuseIf(!role.has(range), new Reason.PermissionNotGranted());
+        yield put(role.without(range), batch);
       }
       case AuthRequest.Status _,
           AuthRequest.UserGet _,
@@ -134,7 +154,7 @@ public final class RbacAccess implements AccessControl {
     if (!state.enabled()) {
       UserRecord root = state.findUser(User.ROOT);
       refuseIf(root == null, new Reason.RootUserMissing());
-      refuseIf(!requireUser(User.ROOT).roles().contains(User.ROOT), new Reason.RootRoleMissing());
+      refuseIf(!holds(requireUser(User.ROOT), User.ROOT), new Reason.RootRoleMissing());
       batch.add(AccessTable.putEnabled(true));
       state = state.withEnabled(true);
       tokens.expectLogins();
@@ -148,7 +168,8 @@ public final class RbacAccess implements AccessControl {
     }
     batch.add(AccessTable.putEnabled(false));
     tokens.clear();
-    return changed(state.withEnabled(false), batch);
+    state = withNextRevision(state.withEnabled(false), batch).withoutOlderTokens();
+    return DONE;
   }
 
   private AuthResult authenticate(long index, String name, String fingerprint) {
@@ -165,26 +186,27 @@ public final class RbacAccess implements AccessControl {
     refuseIf(add.name().isEmpty(), new Reason.UserEmpty());
     refuseIf(state.findUser(add.name()) != null, new Reason.UserExists());
     Bytes password = add.noPassword() ? Bytes.EMPTY : Bytes.utf8(add.password());
-    return put(new UserRecord(add.name(), password, List.of(), add.noPassword()), batch);
+    return putWithNewPassword(
+        new UserRecord(add.name(), password, List.of(), add.noPassword()), batch);
   }
 
   private AuthResult grant(String name, String role, List<Mutation> batch) {
-    UserRecord user = requireUser(name);
+    User user = requireUser(name);
     if (!role.equals(User.ROOT)) {
       var _ = requireRole(role);
     }
-    if (user.roles().contains(role)) {
+    if (holds(user, role)) {
       return DONE;
     }
-    List<String> roles = Stream.concat(user.roles().stream(), Stream.of(role)).toList();
-    return put(user.withRoles(RbacState.inByteOrder(roles)), batch);
+    List<String> roles = Stream.concat(user.stored().roles().stream(), Stream.of(role)).toList();
+    return put(withRoles(user, RbacState.inByteOrder(roles)), batch);
   }
 
   private AuthResult revoke(String name, String role, List<Mutation> batch) {
-    boolean isLastWay = state.enabled() && name.equals(User.ROOT) && role.equals(User.ROOT);
-    refuseIf(isLastWay, new Reason.InvalidAuthManagement());
-    UserRecord user = requireUser(name);
-    refuseIf(!user.roles().contains(role), new Reason.RoleNotGranted());
+    boolean locksOut = state.enabled() && name.equals(User.ROOT) && role.equals(User.ROOT);
+    refuseIf(locksOut, new Reason.InvalidAuthManagement());
+    User user = requireUser(name);
+    refuseIf(!holds(user, role), new Reason.RoleNotGranted());
     return put(without(user, role), batch);
   }
 
@@ -193,11 +215,10 @@ public final class RbacAccess implements AccessControl {
     var _ = requireRole(name);
     batch.add(new Mutation.Delete(AccessTable.TABLE, AccessTable.roleKey(name)));
     RbacState next = state.withoutRole(name);
-    for (String holder : state.listUsers()) {
-      UserRecord user = requireUser(holder);
-      if (user.roles().contains(name)) {
-        UserRecord rest = without(user, name);
-        batch.add(AccessTable.put(rest));
+    for (User user : state.users().values()) {
+      if (holds(user, name)) {
+        User rest = without(user, name);
+        batch.add(AccessTable.put(rest.stored()));
         next = next.with(rest);
       }
     }
@@ -213,57 +234,58 @@ public final class RbacAccess implements AccessControl {
     boolean isValid =
         !range.key().isEmpty() && !range.isVoid() && permission.kind() != Permission.Kind.UNKNOWN;
     refuseIf(!isValid, new Reason.InvalidAuthManagement());
-    RoleRecord role = requireRole(name);
-    List<Permission> permissions = new ArrayList<>(role.permissions());
-    int at = 0;
-    while (at < permissions.size()
-        && !permissions.get(at).range().equals(range)
-        && permissions.get(at).range().key().compareTo(range.key()) <= 0) {
-      at++;
-    }
-    Permission own =
-        new Permission(
-            permission.kind(), new KeyRange(range.key().compact(), range.end().compact()));
-    if (at < permissions.size() && permissions.get(at).range().equals(range)) {
-      permissions.set(at, own);
-    } else {
-      permissions.add(at, own);
-    }
-    return put(new RoleRecord(name, permissions), batch);
+    return put(requireRole(name).with(permission), batch);
   }
 
-  private static UserRecord without(UserRecord user, String role) {
-    return user.withRoles(user.roles().stream().filter(held -> !held.equals(role)).toList());
+  private static boolean holds(User user, String role) {
+    return user.stored().roles().contains(role);
   }
 
-  private AuthResult put(UserRecord user, List<Mutation> batch) {
-    batch.add(AccessTable.put(user));
+  private static User without(User user, String role) {
+    return withRoles(
+        user, user.stored().roles().stream().filter(held -> !held.equals(role)).toList());
+  }
+
+  private static User withRoles(User user, List<String> roles) {
+    return new User(user.stored().withRoles(roles), user.passwordSince());
+  }
+
+  private AuthResult putWithNewPassword(UserRecord user, List<Mutation> batch) {
+    return put(new User(user, state.revision() + 1), batch);
+  }
+
+  private AuthResult put(User user, List<Mutation> batch) {
+    batch.add(AccessTable.put(user.stored()));
     return changed(state.with(user), batch);
   }
 
-  private AuthResult put(RoleRecord role, List<Mutation> batch) {
-    batch.add(AccessTable.put(role));
+  private AuthResult put(Role role, List<Mutation> batch) {
+    batch.add(role.put());
     return changed(state.with(role), batch);
   }
 
-  /** Every change but enabling raises the revision: older credentials do not count any more. */
   private AuthResult changed(RbacState next, List<Mutation> batch) {
-    long revision = state.revision() + 1;
-    batch.add(AccessTable.putRevision(revision));
-    state = next.withRevision(revision);
+    state = withNextRevision(next, batch);
     return DONE;
   }
 
-  private UserRecord requireUser(String name) {
-    UserRecord user = state.findUser(name);
+  /** Every change except enabling raises the revision, which outdates older credentials. */
+  private static RbacState withNextRevision(RbacState next, List<Mutation> batch) {
+    long revision = next.revision() + 1;
+    batch.add(AccessTable.putRevision(revision));
+    return next.withRevision(revision);
+  }
+
+  private User requireUser(String name) {
+    User user = state.users().get(name);
     if (user == null) {
       throw new StoreException(new Reason.UserNotFound());
     }
     return user;
   }
 
-  private RoleRecord requireRole(String name) {
-    RoleRecord role = state.findRole(name);
+  private Role requireRole(String name) {
+    Role role = state.roles().get(name);
     if (role == null) {
       throw new StoreException(new Reason.RoleNotFound());
     }

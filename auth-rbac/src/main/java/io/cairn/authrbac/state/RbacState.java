@@ -10,50 +10,76 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
+import org.pcollections.TreePMap;
 
 /**
- * All users, roles and settings after one command. A change makes a new state, which shares what
- * has not changed.
+ * All users, roles and settings after one command. A change creates a new state, which shares the
+ * unchanged parts.
+ *
+ * @param bytes the memory that is charged for the users and roles
+ * @param tokensSince the revision at which access control was last turned off or the state was
+ *     loaded; it is local to this member
  */
 record RbacState(
     boolean enabled,
     long revision,
     PMap<String, User> users,
-    PMap<String, RoleRecord> roles,
-    RoleSets sets)
+    PMap<String, Role> roles,
+    long bytes,
+    long tokensSince)
     implements AccessDirectory {
   /** The state of a new store. */
   static RbacState empty() {
-    return new RbacState(false, 1, HashTreePMap.empty(), HashTreePMap.empty(), new RoleSets());
+    return new RbacState(false, 1, TreePMap.empty(), TreePMap.empty(), 0, 0);
   }
 
   RbacState withEnabled(boolean on) {
-    return new RbacState(on, revision, users, roles, sets);
+    return new RbacState(on, revision, users, roles, bytes, tokensSince);
   }
 
   RbacState withRevision(long next) {
-    return new RbacState(enabled, next, users, roles, sets);
+    return new RbacState(enabled, next, users, roles, bytes, tokensSince);
   }
 
-  RbacState with(UserRecord user) {
-    return new RbacState(enabled, revision, users.plus(user.name(), new User(user)), roles, sets);
+  /** The state in which all tokens of earlier revisions have ended. */
+  RbacState withoutOlderTokens() {
+    return new RbacState(enabled, revision, users, roles, bytes, revision);
+  }
+
+  RbacState with(User user) {
+    String name = user.stored().name();
+    long total = bytes - bytesOfUser(name) + user.bytes();
+    return new RbacState(enabled, revision, users.plus(name, user), roles, total, tokensSince);
   }
 
   RbacState withoutUser(String name) {
-    return new RbacState(enabled, revision, users.minus(name), roles, sets);
+    long total = bytes - bytesOfUser(name);
+    return new RbacState(enabled, revision, users.minus(name), roles, total, tokensSince);
   }
 
-  RbacState with(RoleRecord role) {
-    return new RbacState(enabled, revision, users, roles.plus(role.name(), role), sets);
+  RbacState with(Role role) {
+    long total = bytes - bytesOfRole(role.name()) + role.bytes();
+    return new RbacState(
+        enabled, revision, users, roles.plus(role.name(), role), total, tokensSince);
   }
 
   RbacState withoutRole(String name) {
-    return new RbacState(enabled, revision, users, roles.minus(name), sets);
+    long total = bytes - bytesOfRole(name);
+    return new RbacState(enabled, revision, users, roles.minus(name), total, tokensSince);
+  }
+
+  private long bytesOfUser(String name) {
+    User user = users.get(name);
+    return user == null ? 0 : user.bytes();
+  }
+
+  private long bytesOfRole(String name) {
+    Role role = roles.get(name);
+    return role == null ? 0 : role.bytes();
   }
 
   @Override
@@ -66,20 +92,25 @@ record RbacState(
       case Access.Write(KeyRange range) -> checkKeys(identity, range, true);
       case Access.Known _ -> identity.revision() == 0 ? new Reason.UserEmpty() : null;
       case Access.Administer _ -> {
-        User user = find(identity);
+        List<String> held = rolesOf(identity);
         yield identity.user().isEmpty()
             ? new Reason.UserEmpty()
-            : user == null
+            : held == null
                 ? new Reason.UserNotFound()
-                : user.isRoot() ? null : new Reason.PermissionDenied();
+                : held.contains(User.ROOT) ? null : new Reason.PermissionDenied();
       }
     };
   }
 
-  /** The user with what its credential grants, or null if it has neither a record nor roles. */
-  private @Nullable User find(Identity identity) {
+  /** The roles of the user and of its credential; null if it has neither a record nor roles. */
+  private @Nullable List<String> rolesOf(Identity identity) {
     User user = users.get(identity.user());
-    return identity.roles().isEmpty() ? user : sets.with(user, identity.roles());
+    if (identity.roles().isEmpty()) {
+      return user == null ? null : user.stored().roles();
+    }
+    return user == null
+        ? identity.roles()
+        : Stream.concat(user.stored().roles().stream(), identity.roles().stream()).toList();
   }
 
   private @Nullable Reason checkKeys(Identity identity, KeyRange range, boolean writes) {
@@ -89,17 +120,42 @@ record RbacState(
     if (identity.revision() < revision) {
       return new Reason.AuthRevisionOld();
     }
-    User user = find(identity);
-    if (user == null) {
-      return new Reason.PermissionDenied();
-    }
-    if (user.isRoot()) {
-      return null;
-    }
-    Grants grants = user.grants(roles);
-    return (writes ? grants.writable() : grants.readable()).covers(range)
+    List<String> held = rolesOf(identity);
+    return held != null && (held.contains(User.ROOT) || covers(held, range, writes))
         ? null
         : new Reason.PermissionDenied();
+  }
+
+  /**
+   * Whether the roles together permit every key of {@code range}. If the range ends before it
+   * begins, its first key decides.
+   *
+   * <p>The roles are searched one by one. A union for each user would be faster for users with many
+   * roles, but its memory would be the product of users and permissions.
+   */
+  private boolean covers(List<String> held, KeyRange range, boolean writes) {
+    boolean isOneKey = range.isSingle() || range.isVoid();
+    Bytes from = range.key();
+    while (true) {
+      Bytes reached = null;
+      for (int i = 0; i < held.size(); i++) {
+        Role role = roles.get(held.get(i));
+        Bytes end = role == null ? null : role.permitted(writes).endAround(from);
+        if (end == null) {
+          continue;
+        }
+        if (isOneKey
+            || end.isEmpty()
+            || (!range.isOpenEnded() && end.compareTo(range.end()) >= 0)) {
+          return true;
+        }
+        reached = reached == null || end.compareTo(reached) > 0 ? end : reached;
+      }
+      if (reached == null) {
+        return false;
+      }
+      from = reached;
+    }
   }
 
   @Override
@@ -110,7 +166,19 @@ record RbacState(
 
   @Override
   public @Nullable RoleRecord findRole(String name) {
-    return roles.get(name);
+    Role role = roles.get(name);
+    return role == null ? null : role.stored();
+  }
+
+  @Override
+  public boolean hasRole(String name) {
+    return roles.containsKey(name);
+  }
+
+  @Override
+  public long credentialsSince(String name) {
+    User user = users.get(name);
+    return user == null ? revision : Math.max(tokensSince, user.passwordSince());
   }
 
   @Override
@@ -124,6 +192,17 @@ record RbacState(
   }
 
   static List<String> inByteOrder(Collection<String> names) {
-    return names.stream().sorted(Comparator.comparing(Bytes::utf8)).toList();
+    return names.stream().sorted(RbacState::compareInUtf8).toList();
+  }
+
+  /** UTF-8 sorts by code point. {@link String#compareTo} differs from that for surrogate pairs. */
+  private static int compareInUtf8(String one, String other) {
+    int common = Math.min(one.length(), other.length());
+    for (int i = 0; i < common; i++) {
+      if (one.charAt(i) != other.charAt(i)) {
+        return Integer.compare(one.codePointAt(i), other.codePointAt(i));
+      }
+    }
+    return Integer.compare(one.length(), other.length());
   }
 }

@@ -1,58 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac.state;
 
-import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.auth.UserRecord;
-import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.pcollections.PMap;
+import io.cairn.spi.store.Bytes;
 
-/** A user, and what its roles permit, which is found out when it is first needed. */
-final class User {
-  /** The role whose owners may do everything. */
+/**
+ * A user in memory.
+ *
+ * @param passwordSince the revision that added the user or last changed its password; 0 if that
+ *     happened before the state was loaded, because the revision is not stored
+ */
+record User(UserRecord stored, long passwordSince) {
+  /** The name of the administrator, and of the role that permits everything. */
   static final String ROOT = "root";
 
-  /**
-   * The latest grants.
-   *
-   * @param among all roles at that time; the very same map holds the very same roles
-   */
-  private record Merged(PMap<String, RoleRecord> among, Grants grants) {}
+  /** The objects of a user, its node in the map, and a bcrypt hash. */
+  private static final int USER_BYTES = 224;
 
-  private final UserRecord stored;
-  private final boolean root;
+  private static final int ROLE_BYTES = 8;
 
-  // Written by any thread that checks; each value is complete, and one that is lost is made again.
-  private volatile @Nullable Merged merged;
-
-  User(UserRecord stored) {
-    this.stored = stored;
-    this.root = stored.roles().contains(ROOT);
+  User {
+    // Thousands of users may hold the same role.
+    stored = stored.withRoles(stored.roles().stream().map(String::intern).toList());
   }
 
-  UserRecord stored() {
-    return stored;
+  /** The memory that is charged for this user. */
+  long bytes() {
+    return bytesOfUser(stored.name()) + stored.roles().stream().mapToLong(User::bytesOfGrant).sum();
   }
 
-  /** Whether the user may do everything. */
-  boolean isRoot() {
-    return root;
+  /** Names count twice, here and for roles: rows and responses hold a copy. */
+  static long bytesOfUser(String name) {
+    return USER_BYTES + 2L * Bytes.utf8(name).length();
   }
 
-  /** What the user may do while {@code roles} exist. */
-  @SuppressWarnings(
-      "ReferenceEquality") // The same map is the fast case; equal ones are found below.
-  Grants grants(PMap<String, RoleRecord> roles) {
-    Merged latest = merged;
-    if (latest != null && latest.among == roles) {
-      return latest.grants;
-    }
-    List<RoleRecord> held =
-        stored.roles().stream().map(roles::get).filter(Objects::nonNull).toList();
-    Grants grants =
-        latest != null && latest.grants.roles().equals(held) ? latest.grants : Grants.of(held);
-    merged = new Merged(roles, grants);
-    return grants;
+  static long bytesOfGrant(String role) {
+    return ROLE_BYTES + 2L * Bytes.utf8(role).length();
   }
 }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Users, roles and permissions as a service.
  *
- * <p>Changes go through the log, with hashes in the place of passwords. Questions are answered from
- * the state after a read barrier.
+ * <p>Changes go through the log, with hashes in place of passwords. Queries are served from the
+ * local state after a read barrier.
  */
 @ThreadSafe
 public final class AuthFacade implements AuthService {
@@ -46,7 +46,7 @@ public final class AuthFacade implements AuthService {
   private final AccessControl access;
   private final Authenticator authenticator;
   private final AuthLog log;
-  private final LoginQueue loginQueue = new LoginQueue();
+  private final LoginQueue loginQueue;
 
   /** Serves requests. */
   public AuthFacade(
@@ -59,6 +59,8 @@ public final class AuthFacade implements AuthService {
     this.access = access;
     this.authenticator = authenticator;
     this.log = new AuthLog(context.log());
+    // The value cache has a quarter of the heap, so this is 1/512 of the heap.
+    this.loginQueue = new LoginQueue(context.options().memory().cacheBytes() / 128);
   }
 
   @Override
@@ -70,6 +72,12 @@ public final class AuthFacade implements AuthService {
     if (!(access.view() instanceof AccessDirectory)
         || !(authenticator instanceof LoginAuthenticator logins)) {
       return withoutUsers(request);
+    }
+    if (!AuthNames.areUnicode(request)) {
+      return StoreFutures.refused(
+          request instanceof AuthRequest.Authenticate
+              ? new Reason.AuthenticationFailed()
+              : new Reason.InvalidAuthManagement());
     }
     return switch (request) {
       case AuthRequest.Status _ ->
@@ -132,7 +140,7 @@ public final class AuthFacade implements AuthService {
         .administer(caller, _ -> CompletableFuture.completedFuture(new AuthResult.Done(header())));
   }
 
-  /** The answers of a distribution without access control. */
+  /** The responses of a distribution without access control. */
   private CompletableFuture<AuthResult> withoutUsers(AuthRequest request) {
     return switch (request) {
       case AuthRequest.Status _ ->
@@ -143,9 +151,9 @@ public final class AuthFacade implements AuthService {
     };
   }
 
-  // Questions.
+  // Queries.
 
-  /** Why a question is refused, or null. */
+  /** Why a query is refused, or null. */
   private interface Check {
     @Nullable Reason of(Identity identity, AccessDirectory users);
   }
@@ -213,8 +221,8 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Hashes a password and makes the change. Only for callers that may make it: hashing is slow, and
-   * others would wait.
+   * Hashes a password and makes the change. The caller's permission is checked first, because
+   * hashing is slow and delays other logins.
    */
   private CompletableFuture<AuthResult> hashed(
       Caller caller, LoginAuthenticator logins, String password, HashedRequest request) {
@@ -231,24 +239,50 @@ public final class AuthFacade implements AuthService {
                     identity ->
                         StoreFutures.then(
                             logins.hash(caller, password),
-                            hash -> change(caller, request.with(hash)))));
+                            hash -> identifyAndPropose(caller, request.with(hash)))));
   }
 
+  /**
+   * Applying an entry does not check whether the administrator's token has been revoked. So this
+   * member catches up first: it may not have applied the change of the password yet.
+   */
   private CompletableFuture<AuthResult> change(Caller caller, AuthRequest request) {
+    return caller.token() == null || !users().enabled()
+        ? identifyAndPropose(caller, request)
+        : StoreFutures.then(
+            context.barrier().pass(caller.call()), state -> identifyAndPropose(caller, request));
+  }
+
+  private CompletableFuture<AuthResult> identifyAndPropose(Caller caller, AuthRequest request) {
     return StoreFutures.then(
         features.require(FeatureLevel.ACCESS_CONTROL),
-        known ->
-            context
-                .callers()
-                .identify(
-                    caller,
-                    identity ->
-                        StoreFutures.then(
-                            context.proposer().propose(new Command.Auth(request), identity),
-                            result -> {
-                              log.changed(request);
-                              return CompletableFuture.completedFuture(result);
-                            })));
+        known -> context.callers().identify(caller, identity -> propose(request, identity)));
+  }
+
+  private CompletableFuture<AuthResult> propose(AuthRequest request, Identity identity) {
+    Reason denial = rejection(identity, users());
+    Runnable release;
+    try {
+      release = access.admit(request);
+    } catch (StoreException full) {
+      return StoreFutures.refused(denial != null ? denial : full.reason());
+    }
+    CompletableFuture<AuthResult> applied = new CompletableFuture<>();
+    StoreFutures.run(
+        applied,
+        () ->
+            StoreFutures.relay(
+                context.proposer().propose(new Command.Auth(request), identity), applied));
+    if (denial != null) {
+      // A command that is about to be denied must not hold memory that administrators need.
+      release.run();
+    }
+    return StoreFutures.then(
+        denial != null ? applied : applied.whenComplete((_, _) -> release.run()),
+        result -> {
+          log.changed(request);
+          return CompletableFuture.completedFuture(result);
+        });
   }
 
   // Logins.
@@ -263,7 +297,7 @@ public final class AuthFacade implements AuthService {
         logins.login(caller, request, checked),
         login ->
             StoreFutures.then(
-                token(caller, login),
+                token(caller, request, login),
                 token ->
                     // The password may have been changed while it was being checked.
                     users().revision() == checked.revision()
@@ -271,12 +305,16 @@ public final class AuthFacade implements AuthService {
                         : login(caller, request, logins)));
   }
 
-  private CompletableFuture<String> token(Caller caller, Login login) {
+  private CompletableFuture<String> token(
+      Caller caller, AuthRequest.Authenticate request, Login login) {
     return switch (login) {
       case Login.Token(String token) -> CompletableFuture.completedFuture(token);
       case Login.Command(String secret, AuthRequest.Authenticate command) ->
           StoreFutures.then(
-              loginQueue.run(caller, () -> context.proposer().propose(new Command.Auth(command))),
+              loginQueue.run(
+                  caller,
+                  2L * (request.name().length() + request.password().length()),
+                  () -> context.proposer().propose(new Command.Auth(command))),
               result ->
                   result instanceof AuthResult.Token issued
                       ? CompletableFuture.completedFuture(secret + issued.token())

@@ -20,25 +20,42 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class LoginQueue {
-  /** Few beside the requests of other clients, and still thousands of logins per second. */
+  /** This is little compared with other traffic, and still permits thousands of logins a second. */
   static final int RUNNING_MAX = 16;
 
-  static final int WAITING_MAX = 10_000;
+  /** The objects of a waiting login, without its name and password. */
+  static final int LOGIN_BYTES = 128;
+
+  private static final long BYTES_MIN = 128 << 10;
+
+  private final long bytesMax;
 
   // Guarded by this.
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private long bytes;
   private int running;
   private boolean starting;
 
-  /** Runs {@code login} when it is its turn, unless the client has gone by then. */
-  <R> CompletableFuture<R> run(Caller caller, Supplier<CompletableFuture<R>> login) {
+  LoginQueue(long bytesMax) {
+    this.bytesMax = Math.max(BYTES_MIN, bytesMax);
+  }
+
+  /**
+   * Runs {@code login} in its turn, unless the call has ended by then.
+   *
+   * @param requestBytes the memory of the name and password
+   */
+  <R> CompletableFuture<R> run(
+      Caller caller, long requestBytes, Supplier<CompletableFuture<R>> login) {
     CompletableFuture<R> answer = new CompletableFuture<>();
+    long charged = LOGIN_BYTES + requestBytes;
     synchronized (this) {
-      if (waiting.size() == WAITING_MAX) {
+      if (!waiting.isEmpty() && bytes + charged > bytesMax) {
         return StoreFutures.refused(new Reason.TooManyRequests());
       }
+      bytes += charged;
       waiting.add(() -> {
-        var _ = answer.whenComplete((_, _) -> ended());
+        var _ = answer.whenComplete((_, _) -> ended(charged));
         StoreFutures.run(
             answer,
             () ->
@@ -53,8 +70,9 @@ final class LoginQueue {
     return answer;
   }
 
-  private void ended() {
+  private void ended(long charged) {
     synchronized (this) {
+      bytes -= charged;
       running--;
     }
     startNext();

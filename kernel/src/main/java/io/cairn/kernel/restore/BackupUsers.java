@@ -11,6 +11,8 @@ import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** The users, roles and settings of access control in a backup, as rows of the table for them. */
@@ -38,9 +40,17 @@ final class BackupUsers {
       Backup backup, String bucket, Function<Bytes, Mutation> row, List<Mutation> rows)
       throws IOException {
     BucketEntries entries = backup.database().entries(bucket);
+    Set<Bytes> keys = new TreeSet<>();
     while (entries.next()) {
       try {
-        rows.add(row.apply(entries.value()));
+        Mutation mutation = row.apply(entries.value());
+        // Bytes that are not UTF-8 become U+FFFD. One user must not get the rights of another.
+        if (mutation instanceof Mutation.Put put && !keys.add(put.key())) {
+          throw new IllegalArgumentException(
+              "its name differs from another only in bytes that are not UTF-8; delete one of them"
+                  + " in etcd");
+        }
+        rows.add(mutation);
       } catch (IllegalArgumentException e) {
         throw BackupException.damaged(
             "'" + entries.key() + "' of bucket '" + bucket + "'", String.valueOf(e.getMessage()));

@@ -9,7 +9,9 @@ import io.cairn.spi.store.Bytes;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.RandomAccess;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +27,9 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
 
   private final List<Supplier<Mutation>> mutations = new ArrayList<>();
   private long recordBytes;
+
+  /** The position of each row of {@link Tables#AUTH} that has been put since the last deletion. */
+  private final Map<Bytes, Integer> accessRows = new TreeMap<>();
 
   /** Appends the put of a record, whose bytes must not change. */
   void addRecord(long main, int sub, boolean isTombstone, Bytes record) {
@@ -45,8 +50,20 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
     return recordBytes;
   }
 
+  /** A row of users and roles replaces its earlier version, which may be a role of megabytes. */
   @Override
   public boolean add(Mutation mutation) {
+    if (mutation.table().equals(Tables.AUTH)) {
+      if (mutation instanceof Mutation.Put put) {
+        Integer earlier = accessRows.putIfAbsent(put.key(), mutations.size());
+        if (earlier != null) {
+          mutations.set(earlier, () -> mutation);
+          return true;
+        }
+      } else {
+        accessRows.clear();
+      }
+    }
     return mutations.add(() -> mutation);
   }
 
@@ -63,6 +80,7 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
   @Override
   public void clear() {
     mutations.clear();
+    accessRows.clear();
     recordBytes = 0;
   }
 }

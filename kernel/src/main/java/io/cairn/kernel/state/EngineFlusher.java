@@ -75,7 +75,7 @@ public final class EngineFlusher implements FlushedEngine {
   private long queuedOperations;
   // Written under the lock of the queue, read by the publishing lane without: a stale value only
   // delays a commit.
-  private volatile long queuedMutations;
+  private volatile long queuedMutationBytes;
   private boolean hurried;
   private boolean timed;
   private State newest;
@@ -134,7 +134,7 @@ public final class EngineFlusher implements FlushedEngine {
       queue.add(new Unit(state, mutations, commandBytes, ++submitted));
       queuedOperations += mutations.size() + state.revision() - newest.revision();
       if (!mutations.isEmpty()) {
-        countMutations(mutations.size());
+        countMutations(mutations);
       }
       newest = state;
       if (queuedOperations >= options.operations() || recent.unflushedBytes() >= options.bytes()) {
@@ -147,13 +147,17 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written under the lock of the queue only.
-  private void countMutations(int more) {
-    queuedMutations += more;
+  private void countMutations(List<Mutation> more) {
+    long bytes = MUTATION_BYTES * more.size();
+    for (Mutation mutation : more) {
+      bytes += mutation instanceof Mutation.Put put ? put.value().length() : 0;
+    }
+    queuedMutationBytes += bytes;
   }
 
   /** Commits to the engine on the calling lane while more than the bound is unflushed. */
   public void makeRoom() {
-    long bytes = recent.unflushedBytes() + MUTATION_BYTES * queuedMutations;
+    long bytes = recent.unflushedBytes() + queuedMutationBytes;
     if (bytes > options.unflushedBytesMax()) {
       flushNow();
     }
@@ -258,7 +262,7 @@ public final class EngineFlusher implements FlushedEngine {
       synchronized (queue) {
         queue.clear();
         queuedOperations = 0;
-        queuedMutations = 0;
+        queuedMutationBytes = 0;
         newest = state;
         flushedSequence = submitted;
       }
@@ -331,7 +335,7 @@ public final class EngineFlusher implements FlushedEngine {
       units = new ArrayList<>(queue);
       queue.clear();
       queuedOperations = 0;
-      queuedMutations = 0;
+      queuedMutationBytes = 0;
     }
     if (!units.isEmpty()) {
       commit(units);

@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class LoginQueueTest {
-  private final LoginQueue queue = new LoginQueue();
+  private static final int LOGINS_MAX = 10_000;
+
+  private final LoginQueue queue = new LoginQueue((long) LOGINS_MAX * LoginQueue.LOGIN_BYTES);
   private final List<CompletableFuture<String>> started = new ArrayList<>();
   private final List<CompletableFuture<String>> answers = new ArrayList<>();
 
@@ -27,6 +29,7 @@ final class LoginQueueTest {
   private CompletableFuture<String> logIn(Caller caller) {
     return queue.run(
         caller,
+        0,
         () -> {
           CompletableFuture<String> login = new CompletableFuture<>();
           started.add(login);
@@ -55,6 +58,7 @@ final class LoginQueueTest {
     CompletableFuture<String> broken =
         queue.run(
             Caller.LOCAL,
+            0,
             () -> {
               throw new StoreException(new Reason.Stopped());
             });
@@ -81,15 +85,27 @@ final class LoginQueueTest {
   void tooManyLoginsAreRefusedAtOnceAndLongQueueOfRefusalsEnds() {
     logIn(LoginQueue.RUNNING_MAX);
     List<CompletableFuture<String>> refused = new ArrayList<>();
-    for (int i = 0; i < LoginQueue.WAITING_MAX; i++) {
+    for (int i = 0; i < LOGINS_MAX - LoginQueue.RUNNING_MAX; i++) {
       refused.add(
-          queue.run(Caller.LOCAL, () -> StoreFutures.refused(new Reason.TooManyRequests())));
+          queue.run(Caller.LOCAL, 0, () -> StoreFutures.refused(new Reason.TooManyRequests())));
     }
 
     assertThat(reasonOf(logIn(Caller.LOCAL))).isEqualTo(new Reason.TooManyRequests());
     assertThat(refused).noneMatch(CompletableFuture::isDone);
     started.getFirst().complete("token");
     assertThat(refused).allMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void longPasswordsAreChargedByTheirSize() {
+    logIn(LoginQueue.RUNNING_MAX);
+
+    CompletableFuture<String> first = queue.run(Caller.LOCAL, 1 << 20, CompletableFuture::new);
+    CompletableFuture<String> second = queue.run(Caller.LOCAL, 1 << 20, CompletableFuture::new);
+
+    assertThat(first).isNotDone();
+    assertThat(reasonOf(second)).isEqualTo(new Reason.TooManyRequests());
+    assertThat(logIn(Caller.LOCAL)).isNotDone();
   }
 
   private static Reason reasonOf(CompletableFuture<?> answer) {

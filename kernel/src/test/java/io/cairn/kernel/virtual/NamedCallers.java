@@ -36,7 +36,12 @@ public final class NamedCallers implements LoginAuthenticator {
 
   /** Users and roles for a store that accepts every token. */
   public static KernelWorld.Guard guard() {
-    return new KernelWorld.Guard(new RbacAccess(NO_TOKENS), new NamedCallers());
+    return guard(Long.MAX_VALUE);
+  }
+
+  /** Users and roles that may take {@code bytesMax} of memory. */
+  public static KernelWorld.Guard guard(long bytesMax) {
+    return new KernelWorld.Guard(new RbacAccess(NO_TOKENS, bytesMax), new NamedCallers());
   }
 
   /** The caller with that token; without one if it is empty. */

@@ -31,6 +31,18 @@ public interface AccessControl {
   /** Applies one command, adding what must be stored to {@code batch} (A1, A2). */
   AuthResult apply(long index, AuthRequest command, List<Mutation> batch);
 
+  /**
+   * Reserves memory for a command before this member proposes it. Any thread may call this. {@link
+   * #apply} must not enforce such limits, because they differ between members (A1).
+   *
+   * @return an action that releases the reservation; it is run once, when the proposal has
+   *     completed
+   * @throws io.cairn.spi.store.StoreException if the state must not grow by this command
+   */
+  default Runnable admit(AuthRequest command) {
+    return () -> {};
+  }
+
   /** The state after the last command applied. */
   AccessView view();
 }

@@ -17,6 +17,20 @@ public interface AccessDirectory extends AccessView {
   /** The role of that name, or null. */
   @Nullable RoleRecord findRole(String name);
 
+  /** Whether a role of that name exists. */
+  default boolean hasRole(String name) {
+    return findRole(name) != null;
+  }
+
+  /**
+   * The oldest revision whose tokens can still be valid for a user (A9). It is at least the
+   * revision at which the user was added, its password was changed, or access control was turned
+   * off. It may differ between members, so applying an entry must not depend on it.
+   */
+  default long credentialsSince(String user) {
+    return revision();
+  }
+
   /** The names of all users, in byte order. */
   List<String> listUsers();
 

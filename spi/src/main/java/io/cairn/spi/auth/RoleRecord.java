@@ -27,19 +27,39 @@ public record RoleRecord(String name, List<Permission> permissions) {
     permissions = List.copyOf(permissions);
   }
 
-  /** The stored form. */
+  /** The stored form: the name, followed by the stored form of each permission. */
   public Bytes encode() {
     FieldWriter out = new FieldWriter().bytes(NAME >>> 3, Bytes.utf8(name));
-    for (Permission permission : permissions) {
-      out.message(
-          PERMISSIONS >>> 3,
-          new FieldWriter()
-              .number(KIND >>> 3, numberOf(permission.kind()))
-              .bytes(KEY >>> 3, permission.range().key())
-              .bytes(RANGE_END >>> 3, permission.range().end())
-              .finish());
-    }
+    permissions.forEach(permission -> write(permission, out));
     return out.finish();
+  }
+
+  /** The stored form of one permission. */
+  public static Bytes encodePermission(Permission permission) {
+    return write(permission, new FieldWriter()).finish();
+  }
+
+  private static FieldWriter write(Permission permission, FieldWriter out) {
+    return out.message(
+        PERMISSIONS >>> 3,
+        new FieldWriter()
+            .number(KIND >>> 3, numberOf(permission.kind()))
+            .bytes(KEY >>> 3, permission.range().key())
+            .bytes(RANGE_END >>> 3, permission.range().end())
+            .finish());
+  }
+
+  /**
+   * Reads what {@link #encodePermission} has written.
+   *
+   * @throws IllegalArgumentException if the bytes are not a permission
+   */
+  public static Permission decodePermission(Bytes stored) {
+    WireCursor in = new WireCursor(stored);
+    if (in.tag() != PERMISSIONS) {
+      throw in.malformed("a permission was expected");
+    }
+    return permission(new WireCursor(in.bytes()));
   }
 
   /**

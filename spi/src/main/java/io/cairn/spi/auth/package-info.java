@@ -26,8 +26,8 @@
  *       of the password. An empty password stays empty, and no login with it succeeds.
  *   <li>A8 Neither commands nor stored rows contain a secret with which a client could act as a
  *       user: no password and no token.
- *   <li>A9 A token that a command issued ends with its user, with the user's password, and when
- *       access control is turned off. Signed tokens hold the revision of the state and expire.
+ *   <li>A9 A token ends with its user, with the user's password, and when access control is turned
+ *       off. Signed tokens hold the revision of the state and expire.
  *   <li>A10 A range is permitted if every key in it is, whichever permissions cover them. A
  *       permission for a single key covers this key alone, and one to read permits no writes.
  *   <li>A11 While access control is on, users with the role {@code root} may do everything, only

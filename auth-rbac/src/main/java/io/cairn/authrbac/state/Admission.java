@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.state;
+
+import io.cairn.spi.auth.UserRecord;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.AuthRequest.Permission;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the memory of users, roles and permissions by refusing commands before they are proposed.
+ *
+ * <p>Only commands that add something are refused. Loading and applying know no limit, so a member
+ * starts with whatever the cluster has accepted.
+ */
+@ThreadSafe
+final class Admission {
+  /** A row is copied by every change, and has to fit into one message of a snapshot. */
+  static final int ROW_BYTES_MAX = 8 << 20;
+
+  private final long bytesMax;
+  private final Supplier<RbacState> applied;
+
+  // Guarded by this: the growth by commands that are in flight.
+  private long reservedBytes;
+
+  Admission(long bytesMax, Supplier<RbacState> applied) {
+    this.bytesMax = bytesMax;
+    this.applied = applied;
+  }
+
+  /** See {@link io.cairn.spi.auth.AccessControl#admit}. */
+  synchronized Runnable admit(AuthRequest command) {
+    RbacState state = applied.get();
+    long growth = growth(state, command);
+    if (growth > 0) {
+      if (state.bytes() + reservedBytes + growth > bytesMax) {
+        throw new StoreException(new Reason.NoSpace());
+      }
+      // Each byte of a row is charged twice, and the commands in flight may extend the same row.
+      if (rowBytes(state, command) + (reservedBytes + growth) / 2 > ROW_BYTES_MAX) {
+        throw new StoreException(
+            rowBytes(state, command) + growth / 2 > ROW_BYTES_MAX
+                ? new Reason.RequestTooLarge()
+                : new Reason.TooManyRequests());
+      }
+    }
+    reservedBytes += growth;
+    return () -> release(growth);
+  }
+
+  private synchronized void release(long bytes) {
+    reservedBytes -= bytes;
+  }
+
+  /** The administrator can always be set up, so that access control can be turned on. */
+  private static long growth(RbacState state, AuthRequest command) {
+    return switch (command) {
+      case AuthRequest.UserAdd(String name, String _, boolean _) ->
+          name.equals(User.ROOT) || state.findUser(name) != null ? 0 : User.bytesOfUser(name);
+      case AuthRequest.RoleAdd(String name) ->
+          name.equals(User.ROOT) || state.hasRole(name) ? 0 : Role.bytesOfRole(name);
+      case AuthRequest.UserGrantRole(String name, String role) -> {
+        UserRecord user = state.findUser(name);
+        boolean isHeld = user != null && user.roles().contains(role);
+        yield isHeld || (name.equals(User.ROOT) && role.equals(User.ROOT))
+            ? 0
+            : User.bytesOfGrant(role);
+      }
+      case AuthRequest.RoleGrantPermission(String name, @Nullable Permission permission) -> {
+        Role role = state.roles().get(name);
+        yield permission == null
+                || permission.kind() == Permission.Kind.UNKNOWN
+                || (role != null && role.has(permission.range()))
+            ? 0
+            : Role.bytesOfPermission(permission);
+      }
+      default -> 0;
+    };
+  }
+
+  /** The size of the existing row that the command extends. */
+  private static long rowBytes(RbacState state, AuthRequest command) {
+    if (command instanceof AuthRequest.UserGrantRole grant) {
+      User user = state.users().get(grant.user());
+      return user == null ? 0 : user.bytes() / 2;
+    }
+    if (command instanceof AuthRequest.RoleGrantPermission grant) {
+      Role role = state.roles().get(grant.role());
+      return role == null ? 0 : role.row().length();
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.state;
+
+import io.cairn.spi.auth.AccessTable;
+import io.cairn.spi.auth.RoleRecord;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.store.AuthRequest.Permission;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable role, held in its stored form.
+ *
+ * <p>The stored format has one row for a role, so each change has to produce the whole row. A
+ * change finds its position by binary search and copies the bytes around it; nothing is encoded
+ * again.
+ */
+@ThreadSafe
+final class Role {
+  /** The objects of a role and its node in the map. */
+  private static final int ROLE_BYTES = 208;
+
+  /** The offset of a permission, and the objects of its interval in {@link KeyRanges}. */
+  private static final int PERMISSION_BYTES = 112;
+
+  private record Ranges(KeyRanges readable, KeyRanges writable) {}
+
+  private final String name;
+  private final byte[] row;
+
+  /** The offset of each permission in the row, ascending by key, and finally the row's length. */
+  private final int[] offsets;
+
+  // Computed by the first check. Threads that race compute equal values.
+  private volatile @Nullable Ranges ranges;
+
+  private Role(String name, byte[] row, int[] offsets) {
+    this.name = name;
+    this.row = row;
+    this.offsets = offsets;
+  }
+
+  static Role of(RoleRecord stored) {
+    byte[] row = stored.encode().toByteArray();
+    List<Permission> permissions = stored.permissions();
+    int[] offsets = new int[permissions.size() + 1];
+    offsets[permissions.size()] = row.length;
+    for (int i = permissions.size() - 1; i >= 0; i--) {
+      offsets[i] = offsets[i + 1] - RoleRecord.encodePermission(permissions.get(i)).length();
+    }
+    return new Role(stored.name(), row, offsets);
+  }
+
+  String name() {
+    return name;
+  }
+
+  Bytes row() {
+    return Bytes.of(row);
+  }
+
+  RoleRecord stored() {
+    return RoleRecord.decode(row());
+  }
+
+  Mutation put() {
+    return new Mutation.Put(AccessTable.TABLE, AccessTable.roleKey(name), row());
+  }
+
+  /** The memory that is charged for this role. */
+  long bytes() {
+    return ROLE_BYTES + (long) PERMISSION_BYTES * count() + 2L * row.length;
+  }
+
+  static long bytesOfRole(String name) {
+    return of(new RoleRecord(name, List.of())).bytes();
+  }
+
+  static long bytesOfPermission(Permission permission) {
+    return PERMISSION_BYTES + 2L * RoleRecord.encodePermission(permission).length();
+  }
+
+  /** Whether the role has a permission for exactly this range. */
+  boolean has(KeyRange range) {
+    return isAt(positionOf(range), range);
+  }
+
+  /** The role with {@code permission}, which replaces the first one for the same range. */
+  Role with(Permission permission) {
+    int at = positionOf(permission.range());
+    return splice(at, isAt(at, permission.range()), RoleRecord.encodePermission(permission));
+  }
+
+  /** The role without any permission for this range. A role from etcd may have several. */
+  Role without(KeyRange range) {
+    Role rest = this;
+    while (rest.has(range)) {
+      rest = rest.splice(rest.positionOf(range), true, Bytes.EMPTY);
+    }
+    return rest;
+  }
+
+  /** The keys that the role may write, or else read. */
+  KeyRanges permitted(boolean writes) {
+    Ranges known = ranges;
+    if (known == null) {
+      List<Permission> all = IntStream.range(0, count()).mapToObj(this::permission).toList();
+      KeyRanges readable = unionWithout(Permission.Kind.WRITE, all);
+      known =
+          new Ranges(
+              readable,
+              all.stream().allMatch(one -> one.kind() == Permission.Kind.READWRITE)
+                  ? readable
+                  : unionWithout(Permission.Kind.READ, all));
+      ranges = known;
+    }
+    return writes ? known.writable : known.readable;
+  }
+
+  private static KeyRanges unionWithout(Permission.Kind kind, List<Permission> all) {
+    return KeyRanges.union(
+        all.stream().filter(one -> one.kind() != kind).map(Permission::range).toList());
+  }
+
+  private int count() {
+    return offsets.length - 1;
+  }
+
+  private Permission permission(int index) {
+    return RoleRecord.decodePermission(row().slice(offsets[index], offsets[index + 1]));
+  }
+
+  private boolean isAt(int index, KeyRange range) {
+    return index < count() && permission(index).range().equals(range);
+  }
+
+  /** The first permission for {@code range}, or else the first one with a greater key. */
+  private int positionOf(KeyRange range) {
+    int low = 0;
+    int high = count();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (permission(middle).range().key().compareTo(range.key()) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    // Permissions with the same key are in the order in which they were granted.
+    for (; low < count(); low++) {
+      KeyRange held = permission(low).range();
+      if (held.equals(range) || !held.key().equals(range.key())) {
+        break;
+      }
+    }
+    return low;
+  }
+
+  /** Optionally removes the permission at {@code index}, and inserts one unless it is empty. */
+  private Role splice(int index, boolean removes, Bytes inserted) {
+    int next = removes ? index + 1 : index;
+    int shift = offsets[index] + inserted.length() - offsets[next];
+    byte[] bytes = Arrays.copyOf(row, row.length + shift);
+    inserted.copyTo(bytes, offsets[index]);
+    System.arraycopy(row, offsets[next], bytes, offsets[next] + shift, row.length - offsets[next]);
+    int target = inserted.isEmpty() ? index : index + 1;
+    int[] moved = Arrays.copyOf(offsets, offsets.length + target - next);
+    for (int i = next; i < offsets.length; i++) {
+      moved[target++] = offsets[i] + shift;
+    }
+    return new Role(name, bytes, moved);
+  }
+}
