@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.cairn.apiprotos.etcdserverpb.AuthDisableRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthEnableRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserAddRequest;
+import io.cairn.apiprotos.etcdserverpb.AuthUserChangePasswordRequest;
+import io.cairn.apiprotos.etcdserverpb.AuthUserDeleteRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserGrantRoleRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthenticateRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveResponse;
@@ -134,7 +137,17 @@ final class AccessDifferentialIT {
           session = client.as(login(caller));
           sessions.put(caller, session);
         }
-        return comparable(AccessCalls.call(session, request)).toString();
+        String answer = comparable(AccessCalls.call(session, request)).toString();
+        // Cairn refuses the signed tokens that these requests revoke. etcd does so only for keys.
+        switch (request) {
+          case AuthUserDeleteRequest deleted -> sessions.remove(deleted.getName());
+          case AuthUserChangePasswordRequest changed -> sessions.remove(changed.getName());
+          case AuthDisableRequest _ -> sessions.keySet().retainAll(List.of("", "?"));
+          default -> {
+            // All tokens stay valid.
+          }
+        }
+        return answer;
       } catch (StatusRuntimeException e) {
         Status.Code code = e.getStatus().getCode();
         boolean isOutdated =
@@ -142,6 +155,10 @@ final class AccessDifferentialIT {
                 || String.valueOf(e.getStatus().getDescription()).endsWith("is old");
         if (isOutdated && !caller.equals("?")) {
           sessions.remove(caller);
+        }
+        if (String.valueOf(e.getStatus().getDescription()).endsWith("for no password user")) {
+          // Cairn does not reveal that the user exists.
+          return "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password";
         }
         return code + " " + e.getStatus().getDescription();
       }

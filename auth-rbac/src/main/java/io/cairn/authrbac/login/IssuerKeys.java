@@ -4,10 +4,10 @@ package io.cairn.authrbac.login;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Caller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,6 +18,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jose4j.http.Get;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.jwk.JsonWebKey;
@@ -26,100 +27,138 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public keys of an issuer. They are read on a lane of their own, since that may take seconds:
- * when the first token comes, when a token names a key that is not known, and every few minutes
- * while tokens come. The former keys count until new ones have been read.
+ * The public keys of an issuer. They are read on a separate lane, since that may take seconds, and
+ * only while tokens arrive.
+ *
+ * <table>
+ *   <caption>What a token causes</caption>
+ *   <tr><th>condition</th><th>effect</th></tr>
+ *   <tr><td>the last read was a minute ago</td><td>the keys are read in the background</td></tr>
+ *   <tr><td>the last attempt was five minutes ago</td><td>the token waits for a read</td></tr>
+ *   <tr><td>none of the keys has signed it</td><td>the token waits for a read</td></tr>
+ *   <tr><td>no read has succeeded for an hour</td><td>the token is refused</td></tr>
+ * </table>
  */
 @ThreadSafe
 final class IssuerKeys {
-  /** After that long, keys that the issuer has withdrawn do not count any more. */
-  private static final long FRESH_NANOS = 300_000_000_000L;
+  private static final long SECOND = 1_000_000_000L;
 
-  /** Tokens with invented keys must not make a client of every member that asks all the time. */
-  private static final long PAUSE_NANOS = 10_000_000_000L;
+  /** The pause between attempts, so that tokens with invented keys cannot flood the issuer. */
+  private static final long PAUSE_NANOS = 10 * SECOND;
+
+  private static final long REFRESH_NANOS = 60 * SECOND;
+
+  /** While the issuer responds, a key that it has withdrawn is accepted for at most this long. */
+  private static final long FRESH_NANOS = 300 * SECOND;
+
+  /** An outage of the issuer is bridged for this long. */
+  private static final long USABLE_NANOS = 3600 * SECOND;
 
   private static final int TIMEOUT_MILLIS = 5000;
   private static final int BYTES_MAX = 1 << 20;
 
+  /**
+   * The keys after an attempt to read them.
+   *
+   * @param generation changes when the keys change
+   * @param readNanos when the last successful attempt ended
+   * @param triedNanos when the last attempt ended
+   */
+  record KeySet(List<JsonWebKey> keys, long generation, long readNanos, long triedNanos) {}
+
   private final IssuerOptions options;
-  private final Scheduler scheduler;
   private final TimeSource time;
   private final EventLog log;
+  private final FairQueue<KeySet> queue;
 
-  // Written by the lane; any thread reads a complete list, which never changes.
-  private volatile List<JsonWebKey> present = List.of();
+  // Set by the thread that starts a read in the background, and cleared when that has ended.
+  private final AtomicBoolean isRefreshing = new AtomicBoolean();
 
-  // Guarded by this.
-  private @Nullable Lane lane;
-  private @Nullable CompletableFuture<List<JsonWebKey>> reading;
-  private boolean tried;
-  private long triedNanos;
+  // Written by the lane, read by any thread.
+  private volatile KeySet latest;
 
-  IssuerKeys(IssuerOptions options, Scheduler scheduler, TimeSource time, EventLog log) {
+  IssuerKeys(
+      IssuerOptions options, long bytesMax, Scheduler scheduler, TimeSource time, EventLog log) {
     this.options = options;
-    this.scheduler = scheduler;
     this.time = time;
     this.log = log;
+    this.queue = new FairQueue<>(() -> scheduler.lane("issuer-keys"), time, bytesMax);
+    long longAgo = time.nanos() - USABLE_NANOS;
+    this.latest = new KeySet(List.of(), 0, longAgo, longAgo);
   }
 
-  /** The keys read last; the same list until they are read again and others. */
-  List<JsonWebKey> present() {
-    if (isOlderThan(FRESH_NANOS)) {
-      var _ = readAgain();
+  /** The keys, or null if they are too old and the caller has to {@link #refresh} them. */
+  @Nullable KeySet findFresh() {
+    KeySet set = latest;
+    long now = time.nanos();
+    if (now - set.triedNanos >= FRESH_NANOS || now - set.readNanos >= USABLE_NANOS) {
+      return null;
     }
-    return present;
+    if (now - set.readNanos >= REFRESH_NANOS
+        && isDue(set)
+        && isRefreshing.compareAndSet(false, true)) {
+      var _ = refresh(Caller.LOCAL).whenComplete((_, _) -> isRefreshing.set(false));
+    }
+    return set;
   }
 
-  /** The keys after they have been read again, unless that was done a moment ago. */
-  synchronized CompletableFuture<List<JsonWebKey>> readAgain() {
-    CompletableFuture<List<JsonWebKey>> running = reading;
-    if (running != null) {
-      return running;
-    }
-    if (!isOlderThan(PAUSE_NANOS)) {
-      return CompletableFuture.completedFuture(present);
-    }
-    CompletableFuture<List<JsonWebKey>> answer = new CompletableFuture<>();
-    reading = answer;
-    Lane made = lane;
-    if (made == null) {
-      made = scheduler.lane("issuer-keys");
-      lane = made;
-    }
-    made.execute(() -> {
-      replace();
-      synchronized (this) {
-        tried = true;
-        triedNanos = time.nanos();
-        reading = null;
-      }
-      answer.complete(present);
-    });
-    return answer;
+  /** The keys that were read last, whatever their age. */
+  KeySet latest() {
+    return latest;
   }
 
-  private synchronized boolean isOlderThan(long nanos) {
-    return !tried || time.nanos() - triedNanos >= nanos;
+  /**
+   * Reads the keys, unless that was tried a moment ago. The result fails with a {@link
+   * TokenRefusal} if there are no usable keys afterwards.
+   */
+  CompletableFuture<KeySet> refresh(Caller caller) {
+    KeySet known = latest;
+    CompletableFuture<KeySet> result =
+        isDue(known)
+            ? queue.submit(caller, new FairQueue.Job<>("", "", 0, this::readIfDue))
+            : CompletableFuture.completedFuture(known);
+    return result.thenCompose(set ->
+        time.nanos() - set.readNanos < USABLE_NANOS
+            ? CompletableFuture.completedFuture(set)
+            : new TokenRefusal(TokenRefusal.Why.ISSUER_UNREACHABLE).asFuture());
   }
 
-  private void replace() {
+  private boolean isDue(KeySet set) {
+    return time.nanos() - set.triedNanos >= PAUSE_NANOS;
+  }
+
+  private KeySet readIfDue() {
+    KeySet former = latest;
+    KeySet next = isDue(former) ? read(former) : former;
+    latest = next;
+    return next;
+  }
+
+  private KeySet read(KeySet former) {
     try {
       JsonWebKeySet read = new JsonWebKeySet(text());
-      JsonWebKeySet former = new JsonWebKeySet(present);
-      if (!read.toJson().equals(former.toJson())) {
-        present = List.copyOf(read.getJsonWebKeys());
-        log.info(
-            "read the keys of the token issuer",
-            field("issuer", options.issuer()),
-            field("keys", present.size()));
+      long now = time.nanos();
+      if (read.toJson().equals(new JsonWebKeySet(former.keys).toJson())) {
+        return new KeySet(former.keys, former.generation, now, now);
       }
-    } catch (IOException | GeneralSecurityException | JoseException | RuntimeException e) {
-      // What an issuer sends may be anything, and must not end the member.
-      log.warn(
-          "cannot read the keys of the token issuer; the former keys remain valid",
+      List<JsonWebKey> keys = List.copyOf(read.getJsonWebKeys());
+      log.info(
+          "read the keys of the token issuer",
           field("issuer", options.issuer()),
-          field("keys", present.size()),
+          field("keys", keys.size()));
+      return new KeySet(keys, former.generation + 1, now, now);
+    } catch (IOException | GeneralSecurityException | JoseException | RuntimeException e) {
+      // The response of an issuer may be anything, and must not stop the member.
+      long now = time.nanos();
+      log.warn(
+          "cannot read the keys of the token issuer; its tokens are refused when the known keys"
+              + " expire",
+          field("issuer", options.issuer()),
+          field(
+              "keys-expire-in-seconds",
+              Math.max(0, USABLE_NANOS - (now - former.readNanos)) / SECOND),
           field("error", e.toString()));
+      return new KeySet(former.keys, former.generation, former.readNanos, now);
     }
   }
 
@@ -135,7 +174,7 @@ final class IssuerKeys {
     Map<String, Object> document =
         JsonUtil.parseJson(fetch(base + "/.well-known/openid-configuration"));
     if (!issuer.equals(document.get("issuer"))) {
-      throw new IOException("the discovery document is that of another issuer");
+      throw new IOException("the discovery document names another issuer");
     }
     String keys = String.valueOf(document.get("jwks_uri"));
     IssuerOptions.requireSecure("jwks_uri", keys);

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac.login;
 
+import io.cairn.authrbac.login.ExpiringCache.Entry;
+import io.cairn.authrbac.login.TokenRefusal.Why;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import java.nio.charset.StandardCharsets;
 import java.security.Key;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.JsonWebSignature;
@@ -28,37 +28,31 @@ import org.jspecify.annotations.Nullable;
  * Signed tokens with etcd's claims: {@code username}, {@code revision} of access control, and
  * {@code exp}.
  *
- * <p>Signatures are verified on a lane, and once for each token. Only for expiry does the wall
- * clock count, since tokens travel between members.
+ * <p>Signatures are verified on a lane, once for each token. Expiry goes by the wall clock, because
+ * tokens travel between members.
+ *
+ * <p>Any change of users or roles outdates a token for requests on keys. For other requests it
+ * stays valid, so that an administrator can make several changes with one token, until {@link
+ * AccessDirectory#credentialsSince} has passed its revision.
  */
 final class JwtTokens implements Tokens {
   private static final String USER = "username";
   private static final String REVISION = "revision";
-  private static final int KNOWN_MAX = 10_000;
-  private static final int WAITING_MAX = 10_000;
-  private static final long MILLIS_PER_SECOND = 1000;
-
-  /**
-   * What a valid token says.
-   *
-   * @param fromMillis when it begins to be valid
-   * @param untilMillis when it ends
-   */
-  private record Claims(Identity identity, long fromMillis, long untilMillis) {}
+  private static final int IDENTITY_BYTES = 72;
 
   private final LoginOptions.TokenKind.Jwt options;
   private final TimeSource time;
-  private final Scheduler scheduler;
+  private final Verifier<Identity> verifier;
 
-  // Guarded by this; the oldest first.
-  private final Map<String, Claims> known = new LinkedHashMap<>();
-  private int waiting;
-  private @Nullable Lane lane;
-
-  JwtTokens(LoginOptions.TokenKind.Jwt options, Scheduler scheduler, TimeSource time) {
+  JwtTokens(
+      LoginOptions.TokenKind.Jwt options, long bytesMax, Scheduler scheduler, TimeSource time) {
     this.options = options;
-    this.scheduler = scheduler;
     this.time = time;
+    this.verifier =
+        new Verifier<>(
+            new FairQueue<>(() -> scheduler.lane("tokens"), time, bytesMax / 3),
+            time::wallMillis,
+            bytesMax - bytesMax / 3);
   }
 
   @Override
@@ -87,83 +81,68 @@ final class JwtTokens implements Tokens {
   private static JsonWebSignature signature(Key key) {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setKey(key);
-    // etcd takes keys that are shorter than the standard wants.
+    // etcd accepts keys that are shorter than the standard requires.
     signature.setDoKeyValidation(false);
     return signature;
   }
 
   @Override
-  public CompletionStage<Identity> identify(String token, AccessDirectory users) {
-    Claims claims;
-    synchronized (this) {
-      claims = known.get(token);
-      if (claims == null && waiting >= WAITING_MAX) {
-        return CompletableFuture.failedFuture(new StoreException(new Reason.TooManyRequests()));
-      }
-    }
-    if (claims != null) {
-      return identity(claims);
-    }
-    return verifyOnLane(token).thenCompose(this::identity);
+  public CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users) {
+    Identity known = verifier.find(token);
+    return known != null
+        ? unlessRevoked(known, users)
+        : verifier
+            .verify(caller, token, "", 0, () -> verify(token))
+            .thenCompose(identity -> unlessRevoked(identity, users));
   }
 
-  private CompletableFuture<Identity> identity(@Nullable Claims claims) {
-    long now = time.wallMillis();
-    return claims == null || now < claims.fromMillis || now >= claims.untilMillis
-        ? CompletableFuture.failedFuture(new StoreException(new Reason.InvalidAuthToken()))
-        : CompletableFuture.completedFuture(claims.identity);
+  private static CompletableFuture<Identity> unlessRevoked(
+      Identity identity, AccessDirectory users) {
+    boolean isRevoked =
+        identity.revision() < users.revision()
+            && identity.revision() < users.credentialsSince(identity.user());
+    return isRevoked
+        ? new TokenRefusal(Why.OUTDATED, identity.user()).asFuture()
+        : CompletableFuture.completedFuture(identity);
   }
 
-  private synchronized CompletableFuture<@Nullable Claims> verifyOnLane(String token) {
-    waiting++;
-    Lane made = lane;
-    if (made == null) {
-      made = scheduler.lane("tokens");
-      lane = made;
-    }
-    CompletableFuture<@Nullable Claims> result = new CompletableFuture<>();
-    made.execute(() -> {
-      Claims claims = verify(token);
-      synchronized (this) {
-        waiting--;
-        if (claims != null) {
-          known.put(token, claims);
-          if (known.size() > KNOWN_MAX) {
-            known.remove(known.keySet().iterator().next());
-          }
-        }
-      }
-      result.complete(claims);
-    });
-    return result;
-  }
-
-  private @Nullable Claims verify(String token) {
-    JsonWebSignature signature = signature(options.key().verifying());
-    signature.setAlgorithmConstraints(
-        new AlgorithmConstraints(ConstraintType.PERMIT, options.key().method()));
+  private Entry<Identity> verify(String token) {
+    Identity identity;
+    long fromMillis;
+    long untilMillis;
+    String payload = TokenJson.payloadOf(token);
     try {
+      JsonWebSignature signature = signature(options.key().verifying());
+      signature.setAlgorithmConstraints(
+          new AlgorithmConstraints(ConstraintType.PERMIT, options.key().method()));
       signature.setCompactSerialization(token);
       if (!signature.verifySignature()) {
-        return null;
+        throw new TokenRefusal(Why.SIGNATURE);
       }
-      JwtClaims claims = JwtClaims.parse(signature.getPayload());
+      JwtClaims claims = JwtClaims.parse(payload);
       Number revision = claims.getClaimValue(REVISION, Number.class);
       String user = claims.getClaimValue(USER, String.class);
-      return revision == null || user == null
-          ? null
-          : new Claims(
-              new Identity(user, revision.longValue()),
-              millis(claims.getNotBefore(), 0),
-              millis(claims.getExpirationTime(), Long.MAX_VALUE));
+      if (revision == null) {
+        throw new TokenRefusal(Why.MALFORMED);
+      }
+      if (user == null || !StandardCharsets.UTF_8.newEncoder().canEncode(user)) {
+        throw new TokenRefusal(Why.USER, USER);
+      }
+      identity = new Identity(user, revision.longValue());
+      fromMillis = millis(claims.getNotBefore(), 0);
+      untilMillis = millis(claims.getExpirationTime(), Long.MAX_VALUE);
     } catch (JoseException | InvalidJwtException | MalformedClaimException | RuntimeException e) {
-      // The caller hears that its token is invalid, and nothing more. A token may be anything, and
-      // must not end the member.
-      return null;
+      // The library's messages quote the token, so they are not logged.
+      throw e instanceof TokenRefusal refusal ? refusal : new TokenRefusal(Why.MALFORMED);
     }
+    long now = time.wallMillis();
+    if (now < fromMillis || now >= untilMillis) {
+      throw new TokenRefusal(now < fromMillis ? Why.NOT_YET_VALID : Why.EXPIRED, identity.user());
+    }
+    return new Entry<>(identity, IDENTITY_BYTES + 2 * identity.user().length(), untilMillis);
   }
 
   private static long millis(@Nullable NumericDate date, long absent) {
-    return date == null ? absent : date.getValue() * MILLIS_PER_SECOND;
+    return date == null ? absent : date.getValueInMillis();
   }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac.login;
 
+import io.cairn.authrbac.login.ExpiringCache.Entry;
+import io.cairn.authrbac.login.FairQueue.Job;
 import io.cairn.spi.auth.UserRecord;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -11,199 +12,136 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import javax.crypto.Mac;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow on purpose, on a lane of its own.
+ * Hashes and checks passwords with bcrypt, which is slow on purpose, on a separate lane.
  *
- * <p>Logins with the same user and password share one check, while it waits and for some time after
- * it has succeeded. So a thousand clients of one application that log in at once cost one check.
+ * <p>Logins with the same name and password share one check while it waits, and for a minute after
+ * it has succeeded. A thousand clients of one application that log in at once cost one check.
  */
 @Singleton
 @ThreadSafe
 final class Passwords {
   private static final int SALT_BYTES = 16;
-
-  /** How much may wait: minutes of work, more than any client waits for. */
-  private static final int WAITING_MAX = 4096;
-
-  private static final int VERIFIED_MAX = 10_000;
-  private static final long VERIFIED_NANOS = 60_000_000_000L;
-
-  /**
-   * A check that waits, or has succeeded.
-   *
-   * @param since when it was first asked for
-   * @param callers those that wait for it
-   */
-  private record Check(CompletableFuture<Boolean> result, long since, Queue<Caller.Call> callers) {}
+  private static final long VERIFIED_MILLIS = 60_000;
 
   private final RandomGenerator random;
   private final int cost;
-  private final Scheduler scheduler;
   private final TimeSource time;
 
-  // Guarded by this. Identifies logins, so that no password is kept.
-  private final Mac fingerprints;
-  private final Map<String, Check> checks = new LinkedHashMap<>();
-  private int waiting;
-  private @Nullable Lane lane;
+  /** The result of a job is the new hash, or an empty string for a successful check. */
+  private final FairQueue<String> queue;
 
-  // Owned by the lane.
-  private @Nullable String hashOfNobody;
+  private final Verifier<String> verifier;
+
+  // Incremented by any thread; gives each new hash a job of its own, and so its own salt.
+  private final AtomicLong hashes = new AtomicLong();
+
+  // Guarded by this. Identifies logins, so that the cache holds no password.
+  private final Mac fingerprints;
 
   @Inject
   Passwords(
       LoginOptions options, Scheduler scheduler, TimeSource time, Optional<SecretSource> secrets) {
     this.random = secrets.map(SecretSource::random).orElseGet(SecureRandom::new);
     this.cost = options.bcryptCost();
-    this.scheduler = scheduler;
     this.time = time;
+    LoginMemory memory = LoginMemory.of(options);
+    this.queue = new FairQueue<>(() -> scheduler.lane("passwords"), time, memory.passwordQueue());
+    this.verifier = new Verifier<>(queue, this::millis, memory.passwordCache());
     byte[] key = new byte[32];
     this.random.nextBytes(key);
     this.fingerprints = Digests.keyedBy(key);
   }
 
   /**
-   * Hashes something cheap, so that the code is compiled by the time the first client logs in: a
-   * Java program that has just started takes ten times as long for its first password.
+   * Computes a cheap hash, so that the code is compiled before the first client logs in. Otherwise
+   * the first password takes ten times as long.
    */
   void prepare() {
     var _ =
-        onLane(
-            () -> false,
-            () ->
-                OpenBSDBCrypt.generate(
-                    "2a", new byte[0], new byte[SALT_BYTES], LoginOptions.COST_MIN));
+        queue.submit(Caller.LOCAL, new Job<>("", "", 0, () -> hashNothing(LoginOptions.COST_MIN)));
   }
 
-  /** Hashes a new password; an empty one too. */
+  /** Hashes a new password, which may be empty. */
   CompletableFuture<String> hash(Caller caller, String password) {
-    byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
-    return onLane(() -> caller.call().ended(), () -> hash(bytes));
+    String id = Long.toString(hashes.incrementAndGet());
+    return queue.submit(caller, new Job<>(id, "", password.length(), () -> hash(password)));
   }
 
-  private String hash(byte[] password) {
+  private String hash(String password) {
     byte[] salt = new byte[SALT_BYTES];
     random.nextBytes(salt);
-    return OpenBSDBCrypt.generate("2a", password, salt, cost);
+    return OpenBSDBCrypt.generate("2a", password.getBytes(StandardCharsets.UTF_8), salt, cost);
   }
 
   /**
-   * Whether {@code password} is that of {@code user}; if there is none, it takes as long to say no.
+   * Completes if {@code password} is that of {@code user}, and fails with {@link
+   * Reason.AuthenticationFailed} otherwise. The failure takes as long if the user does not exist or
+   * has no password.
    */
-  synchronized CompletableFuture<Boolean> matches(
-      Caller caller, @Nullable UserRecord user, String password) {
-    String stored = user == null ? "" : user.password().toUtf8();
-    byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
-    byte[] hash = stored.getBytes(StandardCharsets.UTF_8);
-    fingerprints.update((byte) (hash.length >>> 8)); // The length keeps hash and password apart.
-    fingerprints.update((byte) hash.length);
-    fingerprints.update(hash);
-    String id = HexFormat.of().formatHex(fingerprints.doFinal(bytes));
-    Check known = checks.get(id);
-    if (known != null && time.nanos() - known.since < VERIFIED_NANOS) {
-      if (!known.result.isDone()) {
-        known.callers.add(caller.call());
-      }
-      return known.result;
-    }
-    Queue<Caller.Call> callers = new ConcurrentLinkedQueue<>(List.of(caller.call()));
-    BooleanSupplier unwanted = () -> isUnwanted(id, callers);
-    CompletableFuture<Boolean> result = onLane(unwanted, () -> check(stored, bytes));
-    checks.remove(id);
-    Check check = new Check(result, time.nanos(), callers);
-    checks.put(id, check);
-    if (checks.size() > VERIFIED_MAX) {
-      checks.remove(checks.keySet().iterator().next());
-    }
-    var _ =
-        result.whenComplete((matches, failure) -> {
-          callers.clear();
-          if (failure != null || !matches) {
-            forget(id, check);
-          }
-        });
-    return result;
+  CompletableFuture<?> check(
+      Caller caller, String name, @Nullable UserRecord user, String password) {
+    String stored = user == null || user.noPassword() ? "" : user.password().toUtf8();
+    String id = fingerprint(name, stored, password);
+    String known = verifier.find(id);
+    return known != null
+        ? CompletableFuture.completedFuture(known)
+        : verifier.verify(
+            caller,
+            id,
+            name,
+            2L * (name.length() + password.length()),
+            () -> verify(stored, password));
   }
 
-  /** Whether all callers have gone; then no further caller waits for this check. */
-  private synchronized boolean isUnwanted(String id, Queue<Caller.Call> callers) {
-    boolean isUnwanted = callers.stream().allMatch(Caller.Call::ended);
-    if (isUnwanted) {
-      checks.remove(id);
-    }
-    return isUnwanted;
+  /** The memory that is charged for the cache and the queue. */
+  long bytes() {
+    return verifier.bytes();
   }
 
-  private synchronized void forget(String id, Check check) {
-    var _ = checks.remove(id, check);
+  private Entry<String> verify(String stored, String password) {
+    if (!matches(stored, password)) {
+      throw new StoreException(new Reason.AuthenticationFailed());
+    }
+    return new Entry<>("", 0, millis() + VERIFIED_MILLIS);
   }
 
-  private boolean check(String stored, byte[] password) {
-    if (stored.isEmpty()) {
-      var _ = OpenBSDBCrypt.checkPassword(hashOfNobody(), password);
-      return false;
-    }
+  private boolean matches(String stored, String password) {
     try {
-      return OpenBSDBCrypt.checkPassword(stored, password);
+      return OpenBSDBCrypt.checkPassword(stored, password.getBytes(StandardCharsets.UTF_8));
     } catch (RuntimeException e) {
-      // Restored from a backup, and no hash of bcrypt: the library throws exceptions of many kinds.
+      // The hash is empty, or came from a backup and is not bcrypt. The exception types vary.
+      var _ = hashNothing(cost);
       return false;
     }
   }
 
-  private String hashOfNobody() {
-    String hash = hashOfNobody;
-    if (hash == null) {
-      hash = hash(new byte[0]);
-      hashOfNobody = hash;
-    }
-    return hash;
+  private static String hashNothing(int cost) {
+    return OpenBSDBCrypt.generate("2a", new byte[0], new byte[SALT_BYTES], cost);
   }
 
-  private synchronized <R> CompletableFuture<R> onLane(BooleanSupplier unwanted, Supplier<R> work) {
-    if (waiting == WAITING_MAX) {
-      return CompletableFuture.failedFuture(new StoreException(new Reason.TooManyRequests()));
+  private synchronized String fingerprint(String... parts) {
+    for (String part : parts) {
+      byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
+      fingerprints.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+      fingerprints.update(bytes);
     }
-    waiting++;
-    CompletableFuture<R> result = new CompletableFuture<>();
-    lane()
-        .execute(() -> {
-          synchronized (this) {
-            waiting--;
-          }
-          if (unwanted.getAsBoolean()) {
-            result.completeExceptionally(new StoreException(new Reason.RequestCanceled()));
-          } else {
-            result.complete(work.get());
-          }
-        });
-    return result;
+    return HexFormat.of().formatHex(fingerprints.doFinal());
   }
 
-  /** Made when it is first needed: most stores have no passwords. */
-  private Lane lane() {
-    Lane made = lane;
-    if (made == null) {
-      made = scheduler.lane("passwords");
-      lane = made;
-    }
-    return made;
+  private long millis() {
+    return time.nanos() / 1_000_000;
   }
 }

@@ -19,6 +19,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies callers by their token, else by their certificate, and checks passwords. */
@@ -29,6 +30,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   private final SimpleTokens simple;
   private final Passwords passwords;
   private final @Nullable IssuerTokens issued;
+  private final RefusalLog refusals;
 
   @Inject
   RbacAuthenticator(
@@ -42,12 +44,17 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
         switch (options.tokens()) {
           case LoginOptions.TokenKind.None _ -> new NoTokens();
           case LoginOptions.TokenKind.Simple _ -> simple;
-          case LoginOptions.TokenKind.Jwt jwt -> new JwtTokens(jwt, scheduler, time);
+          case LoginOptions.TokenKind.Jwt jwt ->
+              new JwtTokens(jwt, LoginMemory.of(options).tokens(), scheduler, time);
         };
     this.simple = simple;
     this.passwords = passwords;
     this.issued =
-        options.issuer().map(issuer -> new IssuerTokens(issuer, scheduler, time, log)).orElse(null);
+        options
+            .issuer()
+            .map(issuer -> new IssuerTokens(issuer, options, scheduler, time, log))
+            .orElse(null);
+    this.refusals = new RefusalLog(log, time);
   }
 
   @Override
@@ -55,8 +62,13 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
     String token = caller.token();
     if (token != null) {
       AccessDirectory users = (AccessDirectory) view;
-      CompletionStage<Identity> identity = issued == null ? null : issued.identify(token, users);
-      return identity != null ? identity : tokens.identify(token, users);
+      CompletableFuture<Identity> foreign =
+          issued == null ? null : issued.identify(caller, token, users);
+      CompletableFuture<Identity> identity =
+          foreign != null ? foreign : tokens.identify(caller, token, users);
+      return identity.state() == Future.State.SUCCESS
+          ? identity
+          : identity.exceptionallyCompose(failure -> explained(caller, failure));
     }
     String name = caller.certificateName();
     // The gateway's own certificate says nothing about its clients.
@@ -75,16 +87,9 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   @Override
   public CompletionStage<Login> login(
       Caller caller, AuthRequest.Authenticate request, AccessDirectory users) {
-    UserRecord user = users.findUser(request.name());
-    if (user != null && user.noPassword()) {
-      return refused(new Reason.PasswordGivenForNoPasswordUser());
-    }
     return passwords
-        .matches(caller, user, request.password())
-        .thenCompose(matches ->
-            matches
-                ? CompletableFuture.completedFuture(tokens.issue(request.name(), users))
-                : refused(new Reason.AuthenticationFailed()));
+        .check(caller, request.name(), users.findUser(request.name()), request.password())
+        .thenApply(_ -> tokens.issue(request.name(), users));
   }
 
   @Override
@@ -107,7 +112,18 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
     passwords.prepare();
   }
 
-  private static <R> CompletableFuture<R> refused(Reason reason) {
-    return CompletableFuture.failedFuture(new StoreException(reason));
+  /** Logs why a token was refused, and converts the refusal to one of etcd's errors. */
+  private CompletableFuture<Identity> explained(Caller caller, Throwable failure) {
+    TokenRefusal refusal = TokenRefusal.of(failure);
+    if (refusal == null) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    refusals.refused(caller, refusal);
+    // For requests on keys, etcd refuses an outdated signed token with this error too.
+    return CompletableFuture.failedFuture(
+        new StoreException(
+            refusal.why() == TokenRefusal.Why.OUTDATED
+                ? new Reason.AuthRevisionOld()
+                : new Reason.InvalidAuthToken()));
   }
 }

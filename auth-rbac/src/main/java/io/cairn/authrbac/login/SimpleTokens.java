@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac.login;
 
+import io.cairn.authrbac.login.TokenRefusal.Why;
 import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
@@ -10,30 +11,34 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.Reason;
-import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.Caller;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's simple tokens: 16 random letters, a dot and the index of the log entry that issued the
- * token. Every member that has applied the entry accepts it, and forgets it when it has not been
- * used there for some time.
+ * etcd's simple tokens: 16 random letters, a dot, and the index of the log entry that issued the
+ * token. Every member that has applied the entry accepts the token until it has been idle on that
+ * member for too long.
  *
- * <p>The entry holds a fingerprint of the letters: a copy of the log does not help to act as a
- * user.
+ * <p>The entry holds a fingerprint of the letters, so a copy of the log does not reveal tokens.
+ *
+ * <p>When the tokens outgrow their memory, the users with the most tokens lose their least recently
+ * used ones. A user who logs in for every request therefore does not log others out.
  */
 @Singleton
 @ThreadSafe
@@ -41,39 +46,52 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private static final int LETTERS = 16;
   private static final int FINGERPRINT_BYTES = 16;
 
-  /** Some 20 MB. One for every client of a large cluster; beyond that some have to log in again. */
-  private static final int TOKENS_MAX = 100_000;
+  /** A token, its letters, and its key and node in the map. */
+  private static final int TOKEN_BYTES = 136;
 
   private static final class Token {
-    private final String key;
+    // The first 128 bits of the SHA-256 of the fingerprint.
+    private final long high;
+    private final long low;
     private final String user;
     private final Bytes password;
-    // Written by any thread that uses the token: the latest of some writes at the same time will
-    // do.
+    // Written by any thread that uses the token. Any of several concurrent writes will do.
     private volatile long usedNanos;
-    // The text of the token once a client has shown it. Written by any thread, always the same.
-    private volatile @Nullable String text;
+    // Set by any thread, always to the same letters. They save a hash for each further request.
+    private volatile byte @Nullable [] letters;
 
-    private Token(String key, UserRecord user, long nowNanos) {
-      this.key = key;
+    private Token(ByteBuffer digest, UserRecord user, long nowNanos) {
+      this.high = digest.getLong();
+      this.low = digest.getLong();
       this.user = user.name();
       this.password = user.password();
       this.usedNanos = nowNanos;
     }
+
+    /** The name is charged, because the token keeps it in memory after the user is deleted. */
+    private long bytes() {
+      return (long) TOKEN_BYTES + user.length();
+    }
   }
+
+  /**
+   * A candidate for eviction.
+   *
+   * @param rank how many tokens of the same user have been used more recently
+   */
+  private record Candidate(long index, String user, long idleNanos, int rank) {}
 
   private final RandomGenerator random;
   private final TimeSource time;
   private final long ttlNanos;
+  private final long bytesMax;
 
-  /** By fingerprint and index. */
-  private final Map<String, Token> issued = new ConcurrentHashMap<>();
+  /** By log index. Changed under the lock, read without it. */
+  private final Map<Long, Token> issued = new ConcurrentHashMap<>();
 
-  /** By their text, so that a token is hashed once and not with every request. */
-  private final Map<String, Token> used = new ConcurrentHashMap<>();
-
-  // Guarded by this: a clock from which tokens that are no longer used are removed.
-  private final ArrayDeque<Token> clock = new ArrayDeque<>();
+  // Guarded by this.
+  private long bytes;
+  private long sweptNanos;
 
   /** Tokens that live as long as {@code options} say. */
   public SimpleTokens(LoginOptions options, TimeSource time) {
@@ -85,6 +103,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     this.random = secrets.map(SecretSource::random).orElseGet(SecureRandom::new);
     this.time = time;
     this.ttlNanos = options.idleNanos();
+    this.bytesMax = LoginMemory.of(options).tokens();
+    this.sweptNanos = time.nanos();
   }
 
   @Override
@@ -101,66 +121,94 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   @Override
   public synchronized void issued(String fingerprint, long index, UserRecord user) {
     long now = time.nanos();
-    Token token = new Token(fingerprint + "." + index, user, now);
-    issued.put(token.key, token);
-    clock.add(token);
-    // Two steps for each new token: the clock gets round, and memory follows what is in use.
-    for (int i = 0; i < 2; i++) {
-      Token next = clock.remove();
-      if (isExpired(next, now) || clock.size() >= TOKENS_MAX) {
-        remove(next);
-      } else {
-        clock.add(next);
-      }
+    Token token = new Token(ByteBuffer.wrap(sha256(fingerprint)), user, now);
+    boolean isFull = bytes + token.bytes() > bytesMax;
+    if (isFull || now - sweptNanos > ttlNanos) {
+      sweptNanos = now;
+      issued.forEach((key, held) -> {
+        if (isExpired(held, now)) {
+          remove(key);
+        }
+      });
+    }
+    if (isFull) {
+      // An eighth is freed at once, so that the sort is rare.
+      shrinkTo(bytesMax - Math.max(bytesMax / 8, token.bytes()), now);
+    }
+    remove(index);
+    issued.put(index, token);
+    bytes += token.bytes();
+  }
+
+  private void shrinkTo(long target, long now) {
+    List<Candidate> all = new ArrayList<>();
+    issued.forEach(
+        (index, token) -> all.add(new Candidate(index, token.user, now - token.usedNanos, 0)));
+    all.sort(Comparator.comparingLong(Candidate::idleNanos).thenComparingLong(one -> -one.index));
+    Map<String, Integer> counts = new HashMap<>();
+    all.replaceAll(one ->
+        new Candidate(
+            one.index, one.user, one.idleNanos, counts.merge(one.user, 1, Integer::sum) - 1));
+    all.sort(Comparator.comparingInt(Candidate::rank));
+    while (bytes > target && !all.isEmpty()) {
+      remove(all.removeLast().index);
+    }
+  }
+
+  private void remove(long index) {
+    Token token = issued.remove(index);
+    if (token != null) {
+      bytes -= token.bytes();
     }
   }
 
   @Override
   public synchronized void clear() {
-    clock.forEach(this::remove);
-    clock.clear();
+    issued.clear();
+    bytes = 0;
   }
 
-  private void remove(Token token) {
-    issued.remove(token.key);
-    String text = token.text;
-    if (text != null) {
-      used.remove(text);
-    }
+  /** The memory that is charged for the tokens. */
+  synchronized long bytes() {
+    return bytes;
   }
 
   @Override
-  public CompletionStage<Identity> identify(String text, AccessDirectory users) {
-    Token token = find(text);
-    if (token != null) {
-      long now = time.nanos();
-      UserRecord user = users.findUser(token.user);
-      boolean isValid =
-          user != null && user.password().equals(token.password) && !isExpired(token, now);
-      if (isValid) {
-        token.usedNanos = now;
-        return CompletableFuture.completedFuture(new Identity(token.user, users.revision()));
-      }
+  public CompletableFuture<Identity> identify(Caller caller, String text, AccessDirectory users) {
+    long index = issuedAt(text);
+    Token token = index == 0 ? null : issued.get(index);
+    if (token == null || !hasLetters(token, text)) {
+      return new TokenRefusal(Why.UNKNOWN).asFuture();
     }
-    return CompletableFuture.failedFuture(new StoreException(new Reason.InvalidAuthToken()));
+    long now = time.nanos();
+    if (isExpired(token, now)) {
+      return new TokenRefusal(Why.EXPIRED, token.user).asFuture();
+    }
+    UserRecord user = users.findUser(token.user);
+    if (user == null || !user.password().equals(token.password)) {
+      return new TokenRefusal(Why.REVOKED, token.user).asFuture();
+    }
+    token.usedNanos = now;
+    return CompletableFuture.completedFuture(new Identity(token.user, users.revision()));
   }
 
-  private @Nullable Token find(String text) {
-    Token known = used.get(text);
-    if (known != null) {
-      return known;
-    }
-    int dot = text.indexOf('.');
-    Token token =
-        dot < 0 ? null : issued.get(fingerprint(text.substring(0, dot)) + text.substring(dot));
-    if (token != null) {
-      token.text = text;
-      used.put(text, token);
-      if (!issued.containsKey(token.key)) {
-        used.remove(text); // It was removed meanwhile, perhaps before it had a text.
+  /** The time that this takes does not depend on how many letters are right. */
+  private static boolean hasLetters(Token token, String text) {
+    byte[] letters = token.letters;
+    if (letters != null) {
+      int difference = 0;
+      for (int i = 0; i < LETTERS; i++) {
+        difference |= letters[i] ^ text.charAt(i);
       }
+      return difference == 0;
     }
-    return token;
+    String secret = text.substring(0, LETTERS);
+    ByteBuffer digest = ByteBuffer.wrap(sha256(fingerprint(secret)));
+    if (digest.getLong() != token.high || digest.getLong() != token.low) {
+      return false;
+    }
+    token.letters = secret.getBytes(StandardCharsets.US_ASCII);
+    return true;
   }
 
   private boolean isExpired(Token token, long now) {
@@ -169,16 +217,22 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
 
   @Override
   public long issuedAt(String token) {
-    int dot = token.indexOf('.');
+    int first = LETTERS + 1;
+    if (token.length() <= first || token.indexOf('.') != LETTERS || token.charAt(first) <= '0') {
+      return 0; // That includes a sign or a leading zero.
+    }
     try {
-      return dot != LETTERS ? 0 : Math.max(0, Long.parseLong(token, dot + 1, token.length(), 10));
+      return Long.parseLong(token, first, token.length(), 10);
     } catch (NumberFormatException e) {
       return 0;
     }
   }
 
   private static String fingerprint(String secret) {
-    byte[] hash = Digests.sha256(secret.getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().formatHex(Arrays.copyOf(hash, FINGERPRINT_BYTES));
+    return HexFormat.of().formatHex(Arrays.copyOf(sha256(secret), FINGERPRINT_BYTES));
+  }
+
+  private static byte[] sha256(String text) {
+    return Digests.sha256(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -5,13 +5,14 @@ import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
 import io.cairn.spi.environment.ThreadSafe;
-import java.util.concurrent.CompletionStage;
+import io.cairn.spi.store.Caller;
+import java.util.concurrent.CompletableFuture;
 
 /** A kind of tokens. */
 @ThreadSafe
 interface Tokens {
-  /** The identity behind {@code token}; fails if it is not valid. */
-  CompletionStage<Identity> identify(String token, AccessDirectory users);
+  /** The identity that {@code token} proves. Fails with a {@link TokenRefusal} if it is invalid. */
+  CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users);
 
   /** Makes a token for a user that has logged in. */
   Login issue(String user, AccessDirectory users);

@@ -10,6 +10,7 @@ import io.cairn.authrbac.login.IssuerOptions.Claim;
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.conformancetests.auth.AccessFixture;
 import io.cairn.spi.auth.Access;
+import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
@@ -26,7 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.PublicJsonWebKey;
@@ -40,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tokens of an issuer that the test runs on the loopback interface. */
 final class IssuerTokensTest {
@@ -136,17 +142,25 @@ final class IssuerTokensTest {
   }
 
   private static String signed(PublicJsonWebKey key, JwtClaims claims) throws JoseException {
+    return signed(key, claims.toJson());
+  }
+
+  private static String signed(PublicJsonWebKey key, String claims) throws JoseException {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setKey(key.getPrivateKey());
     signature.setKeyIdHeaderValue(key.getKeyId());
     signature.setAlgorithmHeaderValue("ES256");
-    signature.setPayload(claims.toJson());
+    signature.setPayload(claims);
     return signature.getCompactSerialization();
   }
 
   private static Identity identify(AccessFixture.Pair pair, String token) {
+    return begin(pair, token).join();
+  }
+
+  private static CompletableFuture<Identity> begin(AccessFixture.Pair pair, String token) {
     Caller caller = new Caller(token, null, false, false, Caller.Call.ENDLESS);
-    return pair.authenticator().identify(caller, pair.access().view()).toCompletableFuture().join();
+    return pair.authenticator().identify(caller, pair.access().view()).toCompletableFuture();
   }
 
   private static void assertInvalid(AccessFixture.Pair pair, String token) {
@@ -284,6 +298,201 @@ final class IssuerTokensTest {
 
     assertThat(identify(pair, signed(key, claims())).user()).isEqualTo("oidc:ann");
     assertThat(asked.get()).isZero();
+  }
+
+  @Test
+  void withdrawnKeyIsRefusedAfterAQuietPeriodEvenForCachedTokens() throws Exception {
+    PublicJsonWebKey former = key("1");
+    for (boolean isCached : List.of(true, false)) {
+      publish(former);
+      AccessFixture.Pair pair = open(options(""));
+      String cached = signed(former, claims());
+      assertThat(identify(pair, cached).user()).isEqualTo("oidc:ann");
+
+      publish(key("2"));
+      surroundings.nanos += 300 * SECOND;
+      surroundings.holds = true;
+      CompletableFuture<Identity> first = begin(pair, isCached ? cached : signed(former, claims()));
+      surroundings.runHeld();
+      surroundings.holds = false;
+
+      assertThat(first).isCompletedExceptionally();
+      assertInvalid(pair, cached);
+    }
+  }
+
+  @Test
+  void keysInUseAreRefreshedEveryMinuteWithoutDelayingRequests() throws Exception {
+    PublicJsonWebKey former = key("1");
+    publish(former);
+    AccessFixture.Pair pair = open(options(""));
+    String token = signed(former, claims());
+    var _ = identify(pair, token);
+
+    publish();
+    surroundings.nanos += 60 * SECOND;
+    surroundings.holds = true;
+    assertThat(begin(pair, token)).isCompleted();
+    surroundings.runHeld();
+    surroundings.holds = false;
+
+    assertInvalid(pair, token);
+  }
+
+  @Test
+  void outageOfTheIssuerIsBridgedForAnHour() throws Exception {
+    PublicJsonWebKey key = key("1");
+    publish(key);
+    AccessFixture.Pair pair = open(options(""));
+    var _ = identify(pair, signed(key, claims()));
+
+    keys = "Service Unavailable";
+    surroundings.nanos += 3599 * SECOND;
+    String token = signed(key, claims());
+    assertThat(identify(pair, token).user()).isEqualTo("oidc:ann");
+    surroundings.nanos += SECOND;
+    assertInvalid(pair, token);
+    assertThat(surroundings.logged.getLast()).contains("could not be read within the last hour");
+
+    publish(key);
+    surroundings.nanos += 10 * SECOND;
+    assertThat(identify(pair, token).user()).isEqualTo("oidc:ann");
+  }
+
+  @Test
+  void largeTokensAreCachedInLittleMemory() throws Exception {
+    PublicJsonWebKey key = key("1");
+    publish(key);
+    AccessDirectory users = (AccessDirectory) open(options("")).access().view();
+    LoginOptions small =
+        new LoginOptions(new TokenKind.Simple(), 0, 4, Optional.of(options("")), 32 << 20);
+    IssuerTokens tokens =
+        new IssuerTokens(options(""), small, surroundings, surroundings, surroundings.log);
+    JwtClaims claims = claims();
+    claims.setClaim(
+        "realm_access",
+        Map.of("roles", IntStream.range(0, 1000).mapToObj(i -> "group " + i).toList()));
+    List<String> all = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      claims.setJwtId("token " + i);
+      all.add(signed(key, claims));
+      assertThat(tokens.identify(Caller.LOCAL, all.getLast(), users)).isCompleted();
+    }
+
+    surroundings.holds = true;
+
+    assertThat(all.stream().mapToLong(String::length).sum()).isGreaterThan(small.heapBytes() / 64);
+    assertThat(tokens.bytes()).isLessThan(small.heapBytes() / 64 / 8);
+    assertThat(all)
+        .allSatisfy(token -> assertThat(tokens.identify(Caller.LOCAL, token, users)).isCompleted());
+  }
+
+  @Test
+  void cachedTokenGainsARoleThatIsAddedLater() throws Exception {
+    PublicJsonWebKey key = key("1");
+    publish(key);
+    AccessFixture.Pair pair = open(options(""));
+    String token = signed(key, claims());
+    assertThat(identify(pair, token).roles()).containsExactly("shop");
+
+    var _ = pair.access().apply(9, new AuthRequest.RoleAdd("unknown here"), new ArrayList<>());
+
+    assertThat(identify(pair, token))
+        .isEqualTo(
+            new Identity(
+                "oidc:ann", pair.access().view().revision(), List.of("shop", "unknown here")));
+  }
+
+  @Test
+  void claimsOfAKubernetesServiceAccountAreFound() throws Exception {
+    PublicJsonWebKey key = key("1");
+    publish(key);
+    AccessFixture.Pair pair =
+        open(
+            new IssuerOptions(
+                url,
+                AUDIENCE,
+                "",
+                Optional.empty(),
+                new Claim("kubernetes.io.serviceaccount.name", "sa:"),
+                Optional.of(new Claim("kubernetes.io.namespace", ""))));
+    JwtClaims claims = claims();
+    claims.setAudience("https://kubernetes.default.svc", AUDIENCE);
+    claims.setSubject("system:serviceaccount:shop:cart");
+    claims.setClaim(
+        "kubernetes.io", Map.of("namespace", "shop", "serviceaccount", Map.of("name", "cart")));
+
+    assertThat(identify(pair, signed(key, claims)))
+        .isEqualTo(new Identity("sa:cart", pair.access().view().revision(), List.of("shop")));
+  }
+
+  @Test
+  void tokenThatNamesNoKeyIsTriedWithEach() throws Exception {
+    PublicJsonWebKey first = key(null);
+    PublicJsonWebKey second = key(null);
+    publish(first, second);
+    AccessFixture.Pair pair = open(options(""));
+
+    assertThat(identify(pair, signed(first, claims())).user()).isEqualTo("oidc:ann");
+    assertThat(identify(pair, signed(second, claims())).user()).isEqualTo("oidc:ann");
+  }
+
+  /** A change of valid claims, and what the log says about the token. */
+  record Refusal(String logged, Consumer<JwtClaims> change) {}
+
+  static final List<Refusal> REFUSALS =
+      List.of(
+          new Refusal(
+              "audience mapper",
+              claims -> {
+                claims.setAudience("account");
+                claims.setClaim("azp", AUDIENCE);
+              }),
+          new Refusal("[one, two]", claims -> claims.setAudience("one", "two")),
+          new Refusal("'aud' does not contain", claims -> claims.unsetClaim("aud")),
+          new Refusal("https://other/", claims -> claims.setIssuer("https://other/")),
+          new Refusal("has expired", claims -> claims.setClaim("exp", 1_699_999_970)),
+          new Refusal("not valid yet", claims -> claims.setClaim("nbf", 1_700_000_031)),
+          new Refusal("no claim 'exp'", claims -> claims.unsetClaim("exp")),
+          new Refusal("well-formed", claims -> claims.setClaim("exp", "tomorrow")),
+          new Refusal("names the user", claims -> claims.setClaim("sub", 7)));
+
+  @ParameterizedTest
+  @FieldSource("REFUSALS")
+  void logSaysWhyATokenIsRefusedOnceInTenSeconds(Refusal refusal) throws Exception {
+    PublicJsonWebKey key = key("1");
+    publish(key);
+    AccessFixture.Pair pair = open(options(""));
+    JwtClaims claims = claims();
+    refusal.change.accept(claims);
+    String token = signed(key, claims);
+
+    for (int i = 0; i < 3; i++) {
+      assertInvalid(pair, token);
+    }
+
+    assertThat(surroundings.logged)
+        .filteredOn(line -> line.startsWith("invalid auth token"))
+        .singleElement()
+        .asString()
+        .contains(refusal.logged)
+        .doesNotContain(token.split("\\.", -1));
+  }
+
+  @Test
+  void unpairedSurrogatesAndDeepNestingAreRefused() throws Exception {
+    PublicJsonWebKey key = key("1");
+    publish(key);
+    AccessFixture.Pair pair = open(options(""));
+    String json = claims().toJson();
+    String nested = "[".repeat(20_000) + "]".repeat(20_000);
+
+    assertInvalid(pair, signed(key, json.replace("\"ann\"", "\"\\ud800\"")));
+    assertInvalid(pair, signed(key, json.replace("\"ann\"", nested)));
+    assertInvalid(pair, signed(key, json.replace("\"" + AUDIENCE + "\"", nested)));
+    assertInvalid(pair, signed(key, json.replace("\"" + url + "\"", nested)));
+    assertInvalid(pair, signed(key, nested));
+    assertInvalid(pair, signed(key, "null"));
   }
 
   @Test

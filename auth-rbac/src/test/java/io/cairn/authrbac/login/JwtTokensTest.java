@@ -4,11 +4,15 @@ package io.cairn.authrbac.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.authrbac.Rows;
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.conformancetests.auth.AccessFixture;
+import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +22,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +35,8 @@ final class JwtTokensTest {
   static final List<String> METHODS = SigningKey.METHODS;
 
   private static final long MINUTES_5 = 300_000_000_000L;
+
+  private static final String NESTED = "[".repeat(20_000) + "]".repeat(20_000);
 
   @TempDir Path folder;
 
@@ -76,7 +83,7 @@ final class JwtTokensTest {
 
   private static String issue(SigningKey key, Surroundings surroundings, AccessDirectory users) {
     Login login =
-        new JwtTokens(new TokenKind.Jwt(key, MINUTES_5), surroundings, surroundings)
+        new JwtTokens(new TokenKind.Jwt(key, MINUTES_5), 1 << 20, surroundings, surroundings)
             .issue("ann", users);
     return ((Login.Token) login).token();
   }
@@ -96,6 +103,75 @@ final class JwtTokensTest {
     assertThat(identify(pair, token)).isEqualTo(new Identity("ann", 1));
     surroundings.nanos += MINUTES_5 + 1_000_000_000L;
     assertThatThrownBy(() -> identify(pair, token)).hasMessageContaining("InvalidAuthToken");
+  }
+
+  static final List<List<AuthRequest>> REVOCATIONS =
+      List.of(
+          List.of(new AuthRequest.UserChangePassword("ann", "another hash")),
+          List.of(new AuthRequest.UserDelete("ann")),
+          List.of(new AuthRequest.UserDelete("ann"), new AuthRequest.UserAdd("ann", "hash", false)),
+          List.of(new AuthRequest.Disable(), new AuthRequest.Enable()));
+
+  @ParameterizedTest
+  @FieldSource("REVOCATIONS")
+  void cachedAndUnseenTokensEndWithTheirPassword(List<AuthRequest> revocation) throws Exception {
+    SigningKey key = key("HS256", true);
+    AccessFixture.Pair pair = withAnn(key, new ArrayList<>());
+    String cached = issue(key, surroundings, (AccessDirectory) pair.access().view());
+    surroundings.nanos += 1_000_000_000L;
+    String unseen = issue(key, surroundings, (AccessDirectory) pair.access().view());
+    assertThat(identify(pair, cached).user()).isEqualTo("ann");
+
+    revocation.forEach(request -> pair.access().apply(1, request, new ArrayList<>()));
+
+    assertThatThrownBy(() -> identify(pair, cached)).hasMessageContaining("AuthRevisionOld");
+    assertThatThrownBy(() -> identify(pair, unseen)).hasMessageContaining("AuthRevisionOld");
+    String next = issue(key, surroundings, (AccessDirectory) pair.access().view());
+    assertThat(identify(pair, next).user()).isEqualTo("ann");
+  }
+
+  /** Scripts log in once and then set up several users and roles. */
+  @Test
+  void tokenOutlivesOtherChanges() throws Exception {
+    SigningKey key = key("HS256", true);
+    AccessFixture.Pair pair = withAnn(key, new ArrayList<>());
+    String token = issue(key, surroundings, (AccessDirectory) pair.access().view());
+
+    List.of(
+            new AuthRequest.UserGrantRole("ann", "root"),
+            new AuthRequest.UserChangePassword("root", "another hash"),
+            new AuthRequest.UserAdd("bob", "hash", false),
+            new AuthRequest.UserDelete("bob"))
+        .forEach(request -> pair.access().apply(1, request, new ArrayList<>()));
+
+    assertThat(pair.access().view().check(identify(pair, token), new Access.Administer())).isNull();
+  }
+
+  @Test
+  void restartRevivesNoTokenAndKeepsCurrentOnes() throws Exception {
+    SigningKey key = key("HS256", true);
+    List<Mutation> rows = new ArrayList<>();
+    AccessFixture.Pair before = withAnn(key, rows);
+    String old = issue(key, surroundings, (AccessDirectory) before.access().view());
+    var _ = before.access().apply(1, new AuthRequest.UserChangePassword("ann", "other"), rows);
+    String current = issue(key, surroundings, (AccessDirectory) before.access().view());
+
+    AccessFixture.Pair after = open(key);
+    Rows.load(after.access(), rows);
+
+    assertThatThrownBy(() -> identify(after, old)).hasMessageContaining("AuthRevisionOld");
+    assertThat(identify(after, current).user()).isEqualTo("ann");
+  }
+
+  private AccessFixture.Pair withAnn(SigningKey key, List<Mutation> rows) {
+    AccessFixture.Pair pair = open(key);
+    List.of(
+            new AuthRequest.UserAdd("root", "hash", false),
+            new AuthRequest.UserGrantRole("root", "root"),
+            new AuthRequest.UserAdd("ann", "hash", false),
+            new AuthRequest.Enable())
+        .forEach(request -> pair.access().apply(1, request, rows));
+    return pair;
   }
 
   @Test
@@ -126,7 +202,14 @@ final class JwtTokensTest {
     AccessFixture.Pair pair = open(key("RS256", true));
 
     for (String header :
-        List.of("{\"alg\":1}", "{\"alg\":{}}", "{\"alg\":\"RS256\",\"crit\":[1]}", "[]", "1")) {
+        List.of(
+            "{\"alg\":1}",
+            "{\"alg\":{}}",
+            "{\"alg\":\"RS256\",\"crit\":[1]}",
+            "[]",
+            "1",
+            "{\"alg\":" + NESTED + "}",
+            "{\"alg\":\"RS256\",\"crit\":" + NESTED + "}")) {
       String token = encoded(header) + "." + encoded("{\"username\":\"root\"}") + ".AAAA";
       assertThatThrownBy(() -> identify(pair, token))
           .as(header)

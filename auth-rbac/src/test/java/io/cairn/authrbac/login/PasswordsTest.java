@@ -4,9 +4,10 @@ package io.cairn.authrbac.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
+import io.cairn.conformancetests.auth.AccessFixture;
 import io.cairn.spi.auth.AccessControl;
+import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.UserRecord;
-import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class PasswordsTest {
@@ -31,6 +33,16 @@ final class PasswordsTest {
     return new UserRecord("ann", Bytes.utf8(hash), List.of(), false);
   }
 
+  private CompletableFuture<Boolean> matches(@Nullable UserRecord user, String password) {
+    return passwords
+        .check(Caller.LOCAL, "ann", user, password)
+        .handle((_, failure) -> {
+          assertThat(failure == null || failure.toString().contains("AuthenticationFailed"))
+              .isTrue();
+          return failure == null;
+        });
+  }
+
   /** Hashes of Go's bcrypt, as etcd stores them. */
   @Test
   void hashesOfEtcdAreUnderstood() {
@@ -41,16 +53,42 @@ final class PasswordsTest {
             List.of(),
             false);
 
-    assertThat(passwords.matches(Caller.LOCAL, root, "wrong").join()).isFalse();
+    assertThat(matches(root, "wrong")).isCompletedWithValue(false);
   }
 
-  /** An exception on the lane of passwords would end the member. */
   @Test
-  void whatIsNoHashMatchesNoPassword() {
-    for (String stored : List.of("x", "plain text", "$2a$10$cut", "$2a$99$" + "x".repeat(53))) {
+  void malformedHashMatchesNoPassword() {
+    for (String stored : List.of("", "x", "plain text", "$2a$10$cut", "$2a$99$" + "x".repeat(53))) {
       UserRecord user = new UserRecord("ann", Bytes.utf8(stored), List.of(), false);
 
-      assertThat(passwords.matches(Caller.LOCAL, user, stored)).isCompletedWithValue(false);
+      assertThat(matches(user, stored)).isCompletedWithValue(false);
+    }
+  }
+
+  /** The time of the refusal must not reveal which users exist: all three wait for the lane. */
+  @Test
+  void unknownUserAndUserWithoutPasswordFailLikeAWrongPassword() {
+    AccessFixture.Pair pair = surroundings.open(new TokenKind.Simple());
+    for (AuthRequest request :
+        List.of(
+            new AuthRequest.UserAdd("ann", user("pw").password().toUtf8(), false),
+            new AuthRequest.UserAdd("certified", "", true))) {
+      var _ = pair.access().apply(1, request, new ArrayList<>());
+    }
+    surroundings.holds = true;
+
+    for (String name : List.of("ann", "certified", "unknown")) {
+      CompletableFuture<?> login =
+          pair.authenticator()
+              .login(
+                  Caller.LOCAL,
+                  new AuthRequest.Authenticate(name, ""),
+                  (AccessDirectory) pair.access().view())
+              .toCompletableFuture();
+      assertThat(login).isNotDone();
+      surroundings.runHeld();
+      assertThat(((StoreException) login.exceptionNow()).reason())
+          .isEqualTo(new Reason.AuthenticationFailed());
     }
   }
 
@@ -60,26 +98,25 @@ final class PasswordsTest {
     surroundings.holds = true;
     List<CompletableFuture<Boolean>> logins = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
-      logins.add(passwords.matches(Caller.LOCAL, ann, "pw"));
+      logins.add(matches(ann, "pw"));
     }
 
-    assertThat(surroundings.held).hasSize(1);
     surroundings.held.remove().run();
 
-    assertThat(logins).allMatch(CompletableFuture::join);
+    assertThat(logins).allMatch(login -> login.getNow(false));
   }
 
   @Test
   void successIsRememberedForAMinuteAndFailureIsNot() {
     UserRecord ann = user("pw");
-    assertThat(passwords.matches(Caller.LOCAL, ann, "pw").join()).isTrue();
-    assertThat(passwords.matches(Caller.LOCAL, ann, "no").join()).isFalse();
+    assertThat(matches(ann, "pw")).isCompletedWithValue(true);
+    assertThat(matches(ann, "no")).isCompletedWithValue(false);
     surroundings.holds = true;
 
-    assertThat(passwords.matches(Caller.LOCAL, ann, "pw")).isCompletedWithValue(true);
-    assertThat(passwords.matches(Caller.LOCAL, ann, "no")).isNotDone();
+    assertThat(matches(ann, "pw")).isCompletedWithValue(true);
+    assertThat(matches(ann, "no")).isNotDone();
     surroundings.nanos += 61_000_000_000L;
-    assertThat(passwords.matches(Caller.LOCAL, ann, "pw")).isNotDone();
+    assertThat(matches(ann, "pw")).isNotDone();
   }
 
   @Test
@@ -99,59 +136,26 @@ final class PasswordsTest {
   }
 
   @Test
-  void changedPasswordIsCheckedAnew() {
-    assertThat(passwords.matches(Caller.LOCAL, user("pw"), "pw").join()).isTrue();
+  void changedPasswordIsCheckedAgain() {
+    assertThat(matches(user("pw"), "pw")).isCompletedWithValue(true);
 
-    assertThat(passwords.matches(Caller.LOCAL, user("other"), "pw").join()).isFalse();
+    assertThat(matches(user("other"), "pw")).isCompletedWithValue(false);
   }
 
   @Test
-  void workForCallersThatHaveGoneIsDropped() {
+  void longNamesAndPasswordsAreBoundedAndLeaveSpaceForOthers() {
     UserRecord ann = user("pw");
     surroundings.holds = true;
-    CompletableFuture<Boolean> login = passwords.matches(gone(), ann, "pw");
-    surroundings.held.remove().run();
-
-    assertThat(login).isCompletedExceptionally();
-    assertThat(passwords.matches(Caller.LOCAL, ann, "pw")).isNotDone();
-    surroundings.held.remove().run();
-    assertThat(passwords.matches(Caller.LOCAL, ann, "pw")).isCompletedWithValue(true);
-  }
-
-  @Test
-  void tooManyPasswordsAreRefusedAtOnce() {
-    surroundings.holds = true;
-    CompletableFuture<String> last = new CompletableFuture<>();
-    for (int i = 0; i < 5000; i++) {
-      last = passwords.hash(Caller.LOCAL, "pw" + i);
+    String padding = "x".repeat(20_000);
+    for (int i = 0; i < 100; i++) {
+      var _ = passwords.check(Caller.LOCAL, padding + i, null, "pw");
+      var _ = passwords.check(Caller.LOCAL, "ann", ann, padding + i);
     }
 
-    assertThat(surroundings.held).hasSize(4096);
-    assertThat(last)
-        .isCompletedExceptionally()
-        .satisfies(refused ->
-            assertThat(((StoreException) refused.exceptionNow()).reason())
-                .isEqualTo(new Reason.TooManyRequests()));
-  }
+    CompletableFuture<Boolean> login = matches(ann, "pw");
 
-  private static Caller gone() {
-    Caller.Call ended =
-        new Caller.Call() {
-          @Override
-          public boolean ended() {
-            return true;
-          }
-
-          @Override
-          public void onEnd(Runnable action) {
-            action.run();
-          }
-
-          @Override
-          public AnswerRoom room() {
-            return AnswerRoom.UNBOUNDED;
-          }
-        };
-    return new Caller(null, null, false, false, ended);
+    assertThat(passwords.bytes()).isBetween(100_000L, LoginMemory.of(OPTIONS).passwordQueue());
+    surroundings.runHeld();
+    assertThat(login).isCompletedWithValue(true);
   }
 }

@@ -9,6 +9,7 @@ import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,14 +39,18 @@ final class SimpleTokensTest {
   }
 
   private String token() {
-    Login.Command login = (Login.Command) tokens.issue("ann", users());
+    return token("ann");
+  }
+
+  private String token(String user) {
+    Login.Command login = (Login.Command) tokens.issue(user, users());
     tokens.issued(
-        login.command().password(), ++index, Objects.requireNonNull(users().findUser("ann")));
+        login.command().password(), ++index, Objects.requireNonNull(users().findUser(user)));
     return login.secret() + index;
   }
 
   private boolean isValid(String token) {
-    return tokens.identify(token, users()).toCompletableFuture().state() == Future.State.SUCCESS;
+    return tokens.identify(Caller.LOCAL, token, users()).state() == Future.State.SUCCESS;
   }
 
   @Test
@@ -71,10 +76,44 @@ final class SimpleTokensTest {
   }
 
   @Test
-  void numberOfTokensIsBounded() {
-    List<String> all = Stream.generate(this::token).limit(100_050).toList();
+  void floodOfLoginsIsBoundedAndLogsNoOtherUserOut() {
+    var _ = access.apply(2, new AuthRequest.UserAdd("bob", "hash", false), new ArrayList<>());
+    String idle = token("bob");
+    String busy = token();
 
-    assertThat(all.stream().filter(this::isValid)).hasSize(100_000);
+    List<String> flood = new ArrayList<>();
+    for (int i = 0; i < 40_000; i++) {
+      surroundings.nanos += 1000;
+      flood.add(token());
+      assertThat(i % 1000 != 0 || isValid(busy)).isTrue();
+    }
+
+    assertThat(tokens.bytes()).isLessThan(LoginOptions.DEFAULT.heapBytes() / 64);
+    assertThat(flood.stream().filter(this::isValid)).hasSizeBetween(10_000, 15_000);
+    assertThat(isValid(flood.getLast())).isTrue();
+    assertThat(isValid(idle)).isTrue();
+  }
+
+  @Test
+  void expiredTokensReleaseTheirMemory() {
+    var _ = token();
+    long one = tokens.bytes();
+    Stream.generate(this::token).limit(100).forEach(this::isValid);
+
+    surroundings.nanos += 301 * SECOND;
+    var _ = token();
+
+    assertThat(tokens.bytes()).isEqualTo(one);
+  }
+
+  @Test
+  void otherLettersAreRefusedBeforeAndAfterTheFirstUse() {
+    String token = token();
+    String forged = (token.startsWith("a") ? "b" : "a") + token.substring(1);
+
+    assertThat(Stream.of(forged, token, forged, token.replace(".", ".0"), token.replace(".", ".+")))
+        .map(this::isValid)
+        .containsExactly(false, true, false, false, false);
   }
 
   @Test

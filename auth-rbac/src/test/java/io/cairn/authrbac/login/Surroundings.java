@@ -7,22 +7,28 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.AnswerRoom;
+import io.cairn.spi.store.Caller;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** A clock that a test sets, and lanes that do their work when it is put there, or later. */
 public final class Surroundings implements Scheduler, TimeSource {
-  private static final EventLog SILENT =
+  final List<String> logged = new ArrayList<>();
+  final EventLog log =
       new EventLog() {
         @Override
         public boolean writes(Level level) {
-          return false;
+          return true;
         }
 
         @Override
         public void log(Level level, String message, Field... fields) {
-          // No test reads it.
+          logged.add(message + " " + List.of(fields));
         }
       };
 
@@ -43,13 +49,42 @@ public final class Surroundings implements Scheduler, TimeSource {
     SimpleTokens simple = new SimpleTokens(options, this);
     RbacAuthenticator authenticator =
         new RbacAuthenticator(
-            options,
-            simple,
-            new Passwords(options, this, this, Optional.empty()),
-            this,
-            this,
-            SILENT);
+            options, simple, new Passwords(options, this, this, Optional.empty()), this, this, log);
     return new AccessFixture.Pair(new RbacAccess(authenticator), authenticator);
+  }
+
+  /** A caller from {@code address}, whose call ends when {@code ended} says so. */
+  static Caller caller(String address, BooleanSupplier ended) {
+    Caller.Call call =
+        new Caller.Call() {
+          @Override
+          public boolean ended() {
+            return ended.getAsBoolean();
+          }
+
+          @Override
+          public void onEnd(Runnable action) {
+            throw new AssertionError("a stream would collect these actions without bound");
+          }
+
+          @Override
+          public AnswerRoom room() {
+            return AnswerRoom.UNBOUNDED;
+          }
+
+          @Override
+          public String remoteAddress() {
+            return address;
+          }
+        };
+    return new Caller(null, null, false, false, call);
+  }
+
+  /** Runs the held tasks, and those that they submit. */
+  void runHeld() {
+    while (!held.isEmpty()) {
+      held.remove().run();
+    }
   }
 
   @Override

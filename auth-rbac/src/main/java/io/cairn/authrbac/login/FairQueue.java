@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.login;
+
+import io.cairn.authrbac.login.ClientLoad.Client;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs slow work for clients that have not proved anything yet, on a lane that is created on first
+ * use. The queue is bounded in bytes, and clients that ask for the same job share one run.
+ *
+ * <p>A flood must not keep other clients out. The lane therefore alternates between the client with
+ * the least {@link ClientLoad} and the client that has waited longest. When the queue is full, the
+ * client with the greatest load is refused, whether it has just arrived or not.
+ */
+@ThreadSafe
+final class FairQueue<V> {
+  /** A waiter, its future, and the stages that depend on the future. */
+  private static final int WAITER_BYTES = 160;
+
+  /** Choosing a waiter looks at all of them. */
+  private static final int WAITERS_MAX = 4096;
+
+  private static final long SWEEP_NANOS = 50_000_000;
+
+  /**
+   * Work for a client.
+   *
+   * @param id equal for jobs that have the same result; its length is charged once for all of them
+   * @param user the name that the client claims, or an empty string
+   * @param bytes further memory that the client holds while it waits
+   * @param work computes the result, or throws an exception, which counts as a failed attempt
+   */
+  record Job<V>(String id, String user, long bytes, Supplier<V> work) {}
+
+  private static final class Run<V> {
+    private final String id;
+    private final Supplier<V> work;
+    private int waiters;
+
+    private Run(Job<V> job) {
+      this.id = job.id;
+      this.work = job.work;
+    }
+  }
+
+  private record Waiter<V>(
+      Run<V> run, Caller.Call call, Client client, long bytes, CompletableFuture<V> result) {}
+
+  private final Supplier<Lane> newLane;
+  private final TimeSource time;
+  private final long bytesMax;
+
+  // Guarded by this. The waiters are in order of arrival, and stay until their run has ended.
+  private final List<Waiter<V>> waiters = new ArrayList<>();
+  private final Map<String, Run<V>> runs = new HashMap<>();
+  private final ClientLoad load;
+  private long bytes;
+  private long sweptNanos;
+  private boolean isScheduled;
+  private boolean takesOldest;
+  private @Nullable Lane lane;
+
+  FairQueue(Supplier<Lane> newLane, TimeSource time, long bytesMax) {
+    this.newLane = newLane;
+    this.time = time;
+    this.bytesMax = bytesMax;
+    this.sweptNanos = time.nanos();
+    this.load = new ClientLoad(sweptNanos);
+  }
+
+  /** Queues a job. The result fails with {@link Reason.TooManyRequests} if there is no space. */
+  CompletableFuture<V> submit(Caller caller, Job<V> job) {
+    CompletableFuture<V> result = new CompletableFuture<>();
+    Client client = Client.of(caller, job.user);
+    List<Waiter<V>> ended;
+    List<Waiter<V>> evicted = new ArrayList<>();
+    synchronized (this) {
+      // A cancelled call no longer pays for its request, which its waiter still refers to.
+      ended = time.nanos() - sweptNanos >= SWEEP_NANOS ? sweep() : List.of();
+      Run<V> run = runs.computeIfAbsent(job.id, _ -> new Run<>(job));
+      Waiter<V> waiter = new Waiter<>(run, caller.call(), client, WAITER_BYTES + job.bytes, result);
+      bytes += waiter.bytes + (run.waiters++ == 0 ? run.id.length() : 0);
+      waiters.add(waiter);
+      load.arrived(client);
+      // A single job may exceed the limit, so that a small heap locks out no large token.
+      while (waiters.size() > WAITERS_MAX || (bytes > bytesMax && waiters.size() > 1)) {
+        Waiter<V> heaviest = waiters.remove(indexOfHeaviest());
+        release(heaviest);
+        evicted.add(heaviest);
+      }
+    }
+    refuse(ended, new Reason.RequestCanceled());
+    refuse(evicted, new Reason.TooManyRequests());
+    schedule();
+    return result;
+  }
+
+  /** The memory that is charged for the waiting clients. */
+  synchronized long bytes() {
+    return bytes;
+  }
+
+  private void schedule() {
+    Lane target;
+    synchronized (this) {
+      if (isScheduled || waiters.isEmpty()) {
+        return;
+      }
+      isScheduled = true;
+      target = lane == null ? newLane.get() : lane;
+      lane = target;
+    }
+    target.execute(this::runNext);
+  }
+
+  private void runNext() {
+    List<Waiter<V>> ended;
+    Run<V> run;
+    synchronized (this) {
+      ended = sweep();
+      run = waiters.isEmpty() ? null : next().run;
+    }
+    refuse(ended, new Reason.RequestCanceled());
+    if (run != null) {
+      execute(run);
+    }
+    synchronized (this) {
+      isScheduled = false;
+    }
+    schedule();
+  }
+
+  private void execute(Run<V> run) {
+    V value;
+    try {
+      value = run.work.get();
+    } catch (RuntimeException e) {
+      finish(run, false).forEach(waiter -> waiter.result.completeExceptionally(e));
+      return;
+    }
+    finish(run, true).forEach(waiter -> waiter.result.complete(value));
+  }
+
+  private synchronized List<Waiter<V>> finish(Run<V> run, boolean succeeded) {
+    List<Waiter<V>> done = remove(waiter -> waiter.run == run);
+    for (Waiter<V> waiter : done) {
+      if (succeeded) {
+        load.succeeded(waiter.client);
+      } else {
+        load.failed(waiter.client);
+      }
+    }
+    return done;
+  }
+
+  private Waiter<V> next() {
+    Waiter<V> next = waiters.getFirst();
+    if (!takesOldest) {
+      for (Waiter<V> waiter : waiters) {
+        next = load.rank(waiter.client) < load.rank(next.client) ? waiter : next;
+      }
+    }
+    takesOldest = !takesOldest;
+    return next;
+  }
+
+  /** Each KiB counts like an attempt, so large jobs go first. Of equal waiters the newest goes. */
+  private int indexOfHeaviest() {
+    int heaviest = 0;
+    long greatest = -1;
+    for (int i = 0; i < waiters.size(); i++) {
+      Waiter<V> waiter = waiters.get(i);
+      long weight = load.rank(waiter.client) + ((waiter.bytes + waiter.run.id.length()) >> 10);
+      if (weight >= greatest) {
+        heaviest = i;
+        greatest = weight;
+      }
+    }
+    return heaviest;
+  }
+
+  /** Removes and returns the waiters whose calls have ended. */
+  private List<Waiter<V>> sweep() {
+    sweptNanos = time.nanos();
+    load.decay(sweptNanos);
+    return remove(waiter -> waiter.call.ended());
+  }
+
+  private List<Waiter<V>> remove(Predicate<Waiter<V>> selected) {
+    List<Waiter<V>> removed = new ArrayList<>();
+    waiters.removeIf(waiter -> selected.test(waiter) && removed.add(waiter));
+    removed.forEach(this::release);
+    return removed;
+  }
+
+  private void release(Waiter<V> waiter) {
+    bytes -= waiter.bytes;
+    if (--waiter.run.waiters == 0) {
+      bytes -= waiter.run.id.length();
+      runs.remove(waiter.run.id);
+    }
+  }
+
+  private void refuse(List<Waiter<V>> refused, Reason reason) {
+    refused.forEach(waiter -> waiter.result.completeExceptionally(new StoreException(reason)));
+  }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.login;
+
+import io.cairn.authrbac.login.TokenRefusal.Why;
+import io.cairn.spi.auth.AccessDirectory;
+import io.cairn.spi.auth.Identity;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jspecify.annotations.Nullable;
+
+/** Interprets the claims of a token as the options of its issuer say. Checks no signature. */
+record IssuerClaims(JwtClaims claims, IssuerOptions options) {
+  /** The allowed clock skew between issuer and member. */
+  private static final long SKEW_MILLIS = 30_000;
+
+  /** The claims of a token, or null if it is not a JSON Web Token. */
+  static @Nullable IssuerClaims parse(String token, IssuerOptions options) {
+    try {
+      return new IssuerClaims(JwtClaims.parse(TokenJson.payloadOf(token)), options);
+    } catch (InvalidJwtException | RuntimeException e) {
+      return null;
+    }
+  }
+
+  /** The claim {@code iss}, or null. */
+  @Nullable String issuer() {
+    return claims.getClaimValue("iss") instanceof String issuer ? issuer : null;
+  }
+
+  /**
+   * Checks the audience and the period of validity. The claim {@code azp} does not replace the
+   * audience: it names the client that obtained the token, which may have sent it to any service.
+   *
+   * @return when the token expires
+   */
+  long validate(long nowMillis) throws MalformedClaimException {
+    List<String> audience = claims.getAudience();
+    if (!audience.contains(options.audience())) {
+      boolean isParty = options.audience().equals(claims.getClaimValue("azp"));
+      throw new TokenRefusal(
+          isParty ? Why.AUTHORIZED_PARTY_ONLY : Why.AUDIENCE, audience.toString());
+    }
+    NumericDate from = claims.getNotBefore();
+    if (from != null && nowMillis + SKEW_MILLIS < from.getValueInMillis()) {
+      throw new TokenRefusal(Why.NOT_YET_VALID);
+    }
+    NumericDate until = claims.getExpirationTime();
+    if (until == null) {
+      throw new TokenRefusal(Why.NO_EXPIRY);
+    }
+    if (nowMillis - SKEW_MILLIS >= until.getValueInMillis()) {
+      throw new TokenRefusal(Why.EXPIRED);
+    }
+    return until.getValueInMillis() + SKEW_MILLIS;
+  }
+
+  /** The user, with those of the token's roles that exist in {@code users}. */
+  Identity identity(AccessDirectory users) {
+    Map<String, Object> all = claims.getClaimsMap();
+    IssuerOptions.Claim user = options.user();
+    // A name with an unpaired surrogate would turn into another name in the log.
+    if (!(find(all, user.name()) instanceof String name)
+        || name.isEmpty()
+        || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+      throw new TokenRefusal(Why.USER, user.name());
+    }
+    // Some issuers send a string instead of a boolean.
+    if (user.name().equals("email")
+        && !String.valueOf(all.getOrDefault("email_verified", true)).equalsIgnoreCase("true")) {
+      throw new TokenRefusal(Why.EMAIL);
+    }
+    List<String> roles =
+        options
+            .roles()
+            .map(claim -> roles(find(all, claim.name()), claim.prefix(), users))
+            .orElse(List.of());
+    return new Identity(user.prefix() + name, users.revision(), roles);
+  }
+
+  private static List<String> roles(@Nullable Object value, String prefix, AccessDirectory users) {
+    List<?> names =
+        value instanceof List<?> list ? list : value == null ? List.of() : List.of(value);
+    return names.stream()
+        .filter(name -> name instanceof String text && !text.isEmpty())
+        .map(name -> prefix + name)
+        .filter(role -> role.equals("root") || users.hasRole(role))
+        .distinct()
+        .sorted()
+        .map(String::intern) // Users hold interned names too, so the cache stores no copies.
+        .toList();
+  }
+
+  /**
+   * Follows a dotted path through nested objects. A name on the path may itself contain dots, as in
+   * {@code kubernetes.io.namespace}.
+   */
+  private static @Nullable Object find(Map<?, ?> object, String path) {
+    Object value = object.get(path);
+    for (int dot = path.indexOf('.'); value == null && dot >= 0; dot = path.indexOf('.', dot + 1)) {
+      if (object.get(path.substring(0, dot)) instanceof Map<?, ?> inner) {
+        value = find(inner, path.substring(dot + 1));
+      }
+    }
+    return value;
+  }
+}

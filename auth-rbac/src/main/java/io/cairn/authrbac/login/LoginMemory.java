@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.login;
+
+/**
+ * Divides a sixty-fourth of the heap among the caches and queues of logins and tokens.
+ *
+ * <p>Of its 32 parts, 27 are assigned here. Four belong to the kernel's queue of logins that wait
+ * to replicate their token, and one is left for the fixed tables of the queues.
+ *
+ * @param passwordCache recently verified passwords
+ * @param passwordQueue passwords that wait to be checked or hashed
+ * @param tokens the tokens of this cluster: simple ones, or the cache and queue of signed ones
+ * @param issuerTokens the cache and queue for the tokens of an OpenID Connect issuer
+ * @param issuerKeyQueue requests that wait for the keys of that issuer
+ */
+record LoginMemory(
+    long passwordCache, long passwordQueue, long tokens, long issuerTokens, long issuerKeyQueue) {
+  /** Enough for 150,000 simple tokens. Expired entries are found by scanning all of them. */
+  private static final long BYTES_MAX = 40 << 20;
+
+  static LoginMemory of(LoginOptions options) {
+    long part = Math.min(BYTES_MAX, options.heapBytes() / 64) / 32;
+    return options.issuer().isPresent()
+        ? new LoginMemory(part, 6 * part, 9 * part, 9 * part, 2 * part)
+        : new LoginMemory(part, 6 * part, 20 * part, 0, 0);
+  }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.login;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** Says why a token is not accepted. The explanation is for the log; the client does not get it. */
+final class TokenRefusal extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+  private static final int DETAIL_MAX = 200;
+
+  /** The reasons. The log has a separate rate limit for each. */
+  enum Why {
+    MALFORMED("the token is not a well-formed JSON Web Token with an accepted algorithm"),
+    NO_TOKENS("this member accepts no tokens of its own, because --auth-token is empty"),
+    UNKNOWN(
+        "this member does not know the token; it may have expired, or the member has restarted"),
+    REVOKED("the token's user has been deleted or has another password"),
+    OUTDATED(
+        "the token is older than a change of its user's password, the deletion of its user, "
+            + "the last 'auth disable', or the users that this member loaded at its start"),
+    EXPIRED("the token has expired"),
+    NOT_YET_VALID("the token is not valid yet; compare the clocks of the member and the issuer"),
+    NO_EXPIRY("the token has no claim 'exp'"),
+    SIGNATURE("the signature does not match the key of --auth-token"),
+    ISSUER("the claim 'iss' differs from --oidc-issuer-url"),
+    ISSUER_KEY("none of the issuer's current keys has signed the token"),
+    ISSUER_UNREACHABLE("the issuer's keys could not be read within the last hour"),
+    AUDIENCE("the claim 'aud' does not contain --oidc-client-id"),
+    AUTHORIZED_PARTY_ONLY(
+        "the claim 'azp' is --oidc-client-id, but 'aud' does not contain it; send the ID token, "
+            + "or have the issuer add the audience (in Keycloak, with an audience mapper)"),
+    USER("the claim that names the user is missing, empty, or not a valid string"),
+    EMAIL("the claim 'email_verified' is not true");
+
+    private final String text;
+
+    Why(String text) {
+      this.text = text;
+    }
+
+    String text() {
+      return text;
+    }
+  }
+
+  private final Why why;
+  private final String detail;
+
+  TokenRefusal(Why why) {
+    this(why, "");
+  }
+
+  /** The detail is the value of one claim or header, never the token or its signature. */
+  TokenRefusal(Why why, String detail) {
+    super(why.text, null, false, false);
+    this.why = why;
+    this.detail = detail.substring(0, Math.min(DETAIL_MAX, detail.length()));
+  }
+
+  /** The refusal with which a stage has failed, or null if it has failed for another reason. */
+  static @Nullable TokenRefusal of(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof TokenRefusal refusal ? refusal : null;
+  }
+
+  <V> CompletableFuture<V> asFuture() {
+    return CompletableFuture.failedFuture(this);
+  }
+
+  Why why() {
+    return why;
+  }
+
+  String detail() {
+    return detail;
+  }
+}

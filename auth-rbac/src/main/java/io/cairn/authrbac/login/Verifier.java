@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.login;
+
+import io.cairn.authrbac.login.ExpiringCache.Entry;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Caller;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies credentials in a {@link FairQueue}, and caches the valid ones until they expire.
+ *
+ * <p>A token may have many kilobytes, so the cache holds its SHA-256. A quarter of the cache holds
+ * the credentials that were used last as they are, which saves busy clients a hash per request.
+ */
+@ThreadSafe
+final class Verifier<V> {
+  private final FairQueue<V> queue;
+  private final ExpiringCache<V> byDigest;
+  private final ExpiringCache<V> recent;
+
+  Verifier(FairQueue<V> queue, LongSupplier clockMillis, long cacheBytes) {
+    this.queue = queue;
+    this.byDigest = new ExpiringCache<>(clockMillis, cacheBytes - cacheBytes / 4);
+    this.recent = new ExpiringCache<>(clockMillis, cacheBytes / 4);
+  }
+
+  /** The result of an earlier verification of {@code credential}, if it is still cached. */
+  @Nullable V find(String credential) {
+    Entry<V> entry = recent.find(credential);
+    if (entry == null) {
+      entry = byDigest.find(digest(credential));
+      if (entry == null) {
+        return null;
+      }
+      recent.put(credential, entry);
+    }
+    return entry.value();
+  }
+
+  /**
+   * Verifies a credential on the lane, and caches the result.
+   *
+   * @param user the name that the client claims, or an empty string
+   * @param bytes the memory that the client holds while it waits, apart from {@code credential}
+   * @param verification throws an exception if the credential is not valid
+   */
+  CompletableFuture<V> verify(
+      Caller caller, String credential, String user, long bytes, Supplier<Entry<V>> verification) {
+    return queue.submit(
+        caller,
+        new FairQueue.Job<>(credential, user, bytes, () -> put(credential, verification.get())));
+  }
+
+  /** Caches a result, or replaces the cached one, and returns its value. */
+  V put(String credential, Entry<V> entry) {
+    byDigest.put(digest(credential), entry);
+    recent.put(credential, entry);
+    return entry.value();
+  }
+
+  /** The memory that is charged for the cache and the queue. */
+  long bytes() {
+    return queue.bytes() + byDigest.bytes() + recent.bytes();
+  }
+
+  private static String digest(String credential) {
+    byte[] digest = Digests.sha256(credential.getBytes(StandardCharsets.UTF_8));
+    return new String(digest, StandardCharsets.ISO_8859_1);
+  }
+}
