@@ -117,7 +117,11 @@ final class SystemCas implements TrustedCas {
         : blocks.stream().flatMap(block -> PemFile.decodeCertificate(block).stream()).toList();
   }
 
-  private static List<X509Certificate> ofJavaRuntime(List<String> failures) {
+  /**
+   * Synchronized across all members in this JVM. The JDK caches its trust store, and while one
+   * thread loads a changed store, it gives other threads the certificates of the previous one.
+   */
+  private static synchronized List<X509Certificate> ofJavaRuntime(List<String> failures) {
     List<X509Certificate> trusted = new ArrayList<>();
     try {
       TrustManagerFactory factory =
