@@ -48,6 +48,7 @@ final class ConfigDocument {
             "the configuration file '" + path + "' is larger than " + BYTES_MAX + " bytes");
       }
       String text = ConfigText.withoutTabs(ConfigText.decode(Files.readAllBytes(path), path));
+      DocumentLimits.check(text, SETTINGS, path);
       Iterator<Node> documents = new Compose(SETTINGS).composeAllFromString(text).iterator();
       if (!documents.hasNext()) {
         return Map.of();

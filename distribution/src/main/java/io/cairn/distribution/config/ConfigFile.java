@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.cairn.distribution.config.Configuration.Notice;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -220,6 +222,10 @@ final class ConfigFile {
     String text = text(option, value);
     if (text.isEmpty() && UNSET_IF_EMPTY.contains(option.name())) {
       return;
+    }
+    // An escape sequence can produce half of a surrogate pair, which no file name can contain.
+    if (!UTF_8.newEncoder().canEncode(text)) {
+      throw wrong("the value of '" + option.name() + "' is not valid Unicode");
     }
     try {
       values.put(option.name(), FlagParser.check(option, text, "'" + option.name() + "'"));

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.config;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+
+/**
+ * Bounds the structure of a YAML file before it is built. The library and the code that reads its
+ * result are recursive, so deep nesting or an alias inside its own anchor would overflow the stack.
+ */
+final class DocumentLimits {
+  private static final int DEPTH_MAX = 20;
+
+  /** In characters, with one more for each node. No file without aliases reaches this. */
+  private static final long EXPANDED_SIZE_MAX = 4 << 20;
+
+  private DocumentLimits() {}
+
+  /** A list or map that has not ended, and the expanded size of everything before it. */
+  private record Open(Optional<Anchor> anchor, long start) {}
+
+  /**
+   * Checks the events up to the first syntax error, which the caller finds and reports itself.
+   *
+   * @throws ConfigException if the text is nested too deeply or its aliases expand too far
+   */
+  static void check(String text, LoadSettings settings, Path path) {
+    Deque<Open> open = new ArrayDeque<>();
+    Map<Anchor, Long> sizes = new HashMap<>();
+    long size = 0;
+    try {
+      for (Event event : new Parse(settings).parseString(text)) {
+        if (event instanceof CollectionStartEvent start) {
+          open.push(new Open(start.getAnchor(), size++));
+          // Until the collection ends, an alias of it would expand forever.
+          start.getAnchor().ifPresent(anchor -> sizes.put(anchor, EXPANDED_SIZE_MAX));
+        } else if (event instanceof CollectionEndEvent) {
+          Open ended = open.pop();
+          long own = size - ended.start();
+          ended.anchor().ifPresent(anchor -> sizes.put(anchor, own));
+        } else if (event instanceof ScalarEvent scalar) {
+          long own = 1L + scalar.getValue().length();
+          scalar.getAnchor().ifPresent(anchor -> sizes.put(anchor, own));
+          size += own;
+        } else if (event instanceof AliasEvent alias) {
+          size += sizes.getOrDefault(alias.getAlias(), 0L);
+        }
+        if (open.size() > DEPTH_MAX) {
+          throw refusal(path, event, "is nested more than " + DEPTH_MAX + " levels deep");
+        }
+        if (size > EXPANDED_SIZE_MAX) {
+          throw refusal(path, event, "has aliases that are recursive or expand to more than 4 MiB");
+        }
+      }
+    } catch (YamlEngineException e) {
+      // Nothing after the error is built, and an error after the first document is tolerated.
+    }
+  }
+
+  private static ConfigException refusal(Path path, Event event, String what) {
+    String line = event.getStartMark().map(mark -> " at line " + (mark.getLine() + 1)).orElse("");
+    return ConfigException.invalid("the configuration file '" + path + "' " + what + line);
+  }
+}
