@@ -16,6 +16,7 @@ mv "$scratch"/cairn_*.deb "$scratch/root/cairn.deb"
 mount --rbind /proc "$scratch/root/proc"
 mount --rbind /dev "$scratch/root/dev"
 
+# shellcheck disable=SC2016 # The inner shell expands the variables.
 exec chroot "$scratch/root" /bin/sh -ec '
   dpkg --force-unsafe-io --install /cairn.deb
   echo "data directory: $(stat -c "%U %a" /var/lib/cairn)"

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh disable=SC2154 # The test that sources this file sets $sandbox.
 #
 # What the commands of the manual find on its machines, of which $machine is the one they run on: services that run
 # Cairn as the unit of the package does, and etcd, each with the variables of a file.

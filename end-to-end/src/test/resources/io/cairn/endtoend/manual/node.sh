@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh disable=SC2154 # The test that sources this file sets $sandbox.
 #
 # A node of a control plane as far as moving its store goes: a kubelet that runs the pods of the manifests in
 # /etc/kubernetes/manifests, an API server that does nothing, and the list of running containers.
@@ -69,6 +70,7 @@ served_by() {
 }
 
 probes_pass() {
+  # shellcheck disable=SC2013 # A path is one word.
   for path in $(sed -n 's/^        path: //p' /etc/kubernetes/manifests/etcd.yaml); do
     curl --fail --silent "http://127.0.0.1:2381$path" >/dev/null
   done
