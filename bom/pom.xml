@@ -35,6 +35,13 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${opentelemetry.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-bom</artifactId>
         <version>${protobuf.version}</version>
@@ -166,6 +173,8 @@
             <!-- The parent's, which are for modules with code. -->
             <dependencies>remove</dependencies>
             <properties>remove</properties>
+            <!-- Without the properties, every version has to be written out. -->
+            <dependencyManagement>extended_interpolate</dependencyManagement>
           </pomElements>
         </configuration>
       </plugin>

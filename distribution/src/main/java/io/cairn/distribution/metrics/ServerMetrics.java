@@ -59,8 +59,18 @@ public final class ServerMetrics implements AutoCloseable {
 
   /** Publishes to the OpenTelemetry SDK that the process has registered for all, if any. */
   public void publish() {
-    if (GlobalOpenTelemetry.isSet()) {
+    if (hasGlobalSdk()) {
       publish(GlobalOpenTelemetry.get());
+    }
+  }
+
+  private static boolean hasGlobalSdk() {
+    try {
+      return GlobalOpenTelemetry.isSet();
+    } catch (NoSuchMethodError e) {
+      // The embedding application has an older API. There, get() would install a no-op instance,
+      // and the application could no longer register its own.
+      return false;
     }
   }
 
