@@ -12,6 +12,7 @@ import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
+import io.cairn.spi.tls.TlsProvider;
 import jakarta.inject.Singleton;
 
 /** Offers users, roles and permissions to a distribution, which provides {@link LoginOptions}. */
@@ -35,6 +36,10 @@ public interface RbacModule {
   /** Passes the tokens that commands issue from the state to the authenticator. */
   @Binds
   IssuedTokens issuedTokens(RbacAuthenticator authenticator);
+
+  /** Verifies the certificate of a token issuer. Without it, the JDK does. */
+  @BindsOptionalOf
+  TlsProvider tls();
 
   /** Not needed by a server. */
   @BindsOptionalOf

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.spi.store.AuthRequest;
@@ -12,13 +15,21 @@ import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.tls.CertificateAuthority;
+import io.cairn.tls.CertificateAuthority.Purpose;
+import io.cairn.tls.ClientContexts;
+import io.cairn.tls.TlsOptions.Credentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -68,6 +79,67 @@ final class IssuerServerTest {
       } finally {
         channel.shutdownNow();
       }
+    }
+  }
+
+  /** The JDK alone would accept a CA that has expired. */
+  @Test
+  void keysAreReadOnlyFromAnIssuerWithAValidChain() throws Exception {
+    CertificateAuthority valid = CertificateAuthority.create("valid", 1);
+
+    assertThat(putWithKeysFrom(valid, "127.0.0.1")).isEqualTo("written");
+    assertThat(putWithKeysFrom(valid, "other.example")).contains("valid for other.example, not");
+    assertThat(putWithKeysFrom(CertificateAuthority.create("expired", 0), "127.0.0.1"))
+        .contains("x509: certificate has expired");
+  }
+
+  /** Returns "written", or the member's log if it refuses the token. */
+  private String putWithKeysFrom(CertificateAuthority ca, String certifiedHost) throws Exception {
+    PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+    Path files = Files.createTempDirectory(folder, "issuer");
+    Credentials own = new Credentials.Files(files.resolve("own.crt"), files.resolve("own.key"));
+    ca.material().write(files.resolve("ca.crt"), files.resolve("ca.key"));
+    ca.issue("issuer", List.of(certifiedHost), Purpose.MEMBER, 1)
+        .write(own.certificate(), own.key());
+    HttpsServer issuer =
+        HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    issuer.setHttpsConfigurator(
+        new HttpsConfigurator(ClientContexts.read(Optional.of(own), Optional.empty(), false)));
+    issuer.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(new JsonWebKeySet(key).toJson().getBytes(UTF_8));
+          }
+        });
+    issuer.start();
+    try (EmbeddedServer server =
+        EmbeddedServer.start(
+            "--backend=memory",
+            "--data-dir=" + files.resolve("data"),
+            "--log-outputs=" + files.resolve("log"),
+            "--unsafe-no-fsync",
+            "--oidc-issuer-url=" + ISSUER,
+            "--oidc-client-id=cairn",
+            "--oidc-keys=https://127.0.0.1:" + issuer.getAddress().getPort(),
+            "--oidc-ca-file=" + files.resolve("ca.crt"),
+            "--oidc-roles-claim=groups")) {
+      setUpUsers(server);
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress("127.0.0.1", server.clientUrl().getPort())
+              .usePlaintext()
+              .build();
+      try {
+        var _ = as(channel, token(key, "cairn")).put(put("/shop/a"));
+        return "written";
+      } finally {
+        channel.shutdownNow();
+      }
+    } catch (StatusRuntimeException refused) {
+      return Files.readString(files.resolve("log"));
+    } finally {
+      issuer.stop(0);
     }
   }
 

@@ -8,6 +8,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -67,6 +68,7 @@ final class IssuerKeys {
   record KeySet(List<JsonWebKey> keys, long generation, long readNanos, long triedNanos) {}
 
   private final IssuerOptions options;
+  private final TlsProvider tls;
   private final TimeSource time;
   private final EventLog log;
   private final FairQueue<KeySet> queue;
@@ -78,8 +80,14 @@ final class IssuerKeys {
   private volatile KeySet latest;
 
   IssuerKeys(
-      IssuerOptions options, long bytesMax, Scheduler scheduler, TimeSource time, EventLog log) {
+      IssuerOptions options,
+      TlsProvider tls,
+      long bytesMax,
+      Scheduler scheduler,
+      TimeSource time,
+      EventLog log) {
     this.options = options;
+    this.tls = tls;
     this.time = time;
     this.log = log;
     this.queue = new FairQueue<>(() -> scheduler.lane("issuer-keys"), time, bytesMax);
@@ -187,14 +195,25 @@ final class IssuerKeys {
     get.setReadTimeout(TIMEOUT_MILLIS);
     get.setRetries(0);
     get.setResponseBodySizeLimit(BYTES_MAX);
-    if (options.authorities().isPresent()) {
-      try (InputStream pem = Files.newInputStream(options.authorities().get())) {
-        get.setTrustedCertificates(
-            CertificateFactory.getInstance("X.509").generateCertificates(pem).stream()
-                .map(X509Certificate.class::cast)
-                .toList());
-      }
-    }
+    get.setSslSocketFactory(tls.clientContext(trustedCas()).getSocketFactory());
     return get.get(url).getBody();
+  }
+
+  /** The CAs in the operator's file; none if the system's CAs are to be trusted. */
+  private List<X509Certificate> trustedCas() throws IOException, GeneralSecurityException {
+    if (options.authorities().isEmpty()) {
+      return List.of();
+    }
+    Path file = options.authorities().get();
+    try (InputStream pem = Files.newInputStream(file)) {
+      List<X509Certificate> cas =
+          CertificateFactory.getInstance("X.509").generateCertificates(pem).stream()
+              .map(X509Certificate.class::cast)
+              .toList();
+      if (cas.isEmpty()) {
+        throw new IOException("--oidc-ca-file '" + file + "' contains no certificate");
+      }
+      return cas;
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.tls.TlsProvider;
 import java.util.concurrent.CompletableFuture;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -68,6 +69,7 @@ final class IssuerTokens {
   IssuerTokens(
       IssuerOptions options,
       LoginOptions logins,
+      TlsProvider tls,
       Scheduler scheduler,
       TimeSource time,
       EventLog log) {
@@ -75,7 +77,7 @@ final class IssuerTokens {
     long queueBytes = memory.issuerTokens() * 2 / 5;
     this.options = options;
     this.refusesOthers = !(logins.tokens() instanceof LoginOptions.TokenKind.Jwt);
-    this.keys = new IssuerKeys(options, memory.issuerKeyQueue(), scheduler, time, log);
+    this.keys = new IssuerKeys(options, tls, memory.issuerKeyQueue(), scheduler, time, log);
     this.time = time;
     this.verifier =
         new Verifier<>(

@@ -15,8 +15,10 @@ import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.tls.TlsProvider;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -37,6 +39,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
       LoginOptions options,
       SimpleTokens simple,
       Passwords passwords,
+      Optional<TlsProvider> tls,
       Scheduler scheduler,
       TimeSource time,
       EventLog log) {
@@ -52,7 +55,9 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
     this.issued =
         options
             .issuer()
-            .map(issuer -> new IssuerTokens(issuer, options, scheduler, time, log))
+            .map(issuer ->
+                new IssuerTokens(
+                    issuer, options, tls.orElse(TlsProvider.NONE), scheduler, time, log))
             .orElse(null);
     this.refusals = new RefusalLog(log, time);
   }

@@ -18,6 +18,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -367,7 +368,8 @@ final class IssuerTokensTest {
     LoginOptions small =
         new LoginOptions(new TokenKind.Simple(), 0, 4, Optional.of(options("")), 32 << 20);
     IssuerTokens tokens =
-        new IssuerTokens(options(""), small, surroundings, surroundings, surroundings.log);
+        new IssuerTokens(
+            options(""), small, TlsProvider.NONE, surroundings, surroundings, surroundings.log);
     JwtClaims claims = claims();
     claims.setClaim(
         "realm_access",

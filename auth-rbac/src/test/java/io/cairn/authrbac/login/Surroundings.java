@@ -49,7 +49,13 @@ public final class Surroundings implements Scheduler, TimeSource {
     SimpleTokens simple = new SimpleTokens(options, this);
     RbacAuthenticator authenticator =
         new RbacAuthenticator(
-            options, simple, new Passwords(options, this, this, Optional.empty()), this, this, log);
+            options,
+            simple,
+            new Passwords(options, this, this, Optional.empty()),
+            Optional.empty(),
+            this,
+            this,
+            log);
     return new AccessFixture.Pair(new RbacAccess(authenticator), authenticator);
   }
 
