@@ -56,7 +56,7 @@ final class RepeatedAssemblyTest {
     write("home/bin/cairn", SERVER);
     write(
         "home/runtime/release",
-        "JAVA_VERSION=\"%s\" java.se jdk.management jdk.naming.dns jdk.unsupported"
+        "JAVA_VERSION=\"%s\" java.se jdk.management jdk.naming.dns jdk.net jdk.unsupported"
             .formatted(System.getProperty("java.version")));
     Files.createDirectories(folder.resolve("training"));
     copyJars("content", Instant.EPOCH);
