@@ -14,7 +14,7 @@
   <artifactId>cairn-api-http</artifactId>
 
   <name>Cairn HTTP API</name>
-  <description>The store over HTTP/1.1: etcd's JSON gateway, health checks and pages for tools.</description>
+  <description>The store over HTTP: etcd's JSON gateway, health checks and pages for tools.</description>
 
   <properties>
     <java.module.name>io.cairn.apihttp</java.module.name>
@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
     <dependency>
@@ -44,6 +48,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

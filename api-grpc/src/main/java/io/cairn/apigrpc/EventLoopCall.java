@@ -11,11 +11,9 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.tracing.TracedRequest;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -353,12 +351,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
 
   @Override
   public final String remoteAddress() {
-    if (!(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
-        instanceof InetSocketAddress address)) {
-      return "";
-    }
-    String host = address.getAddress().getHostAddress();
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    return RequestMetadata.remoteAddress(call.getAttributes());
   }
 
   @Override

@@ -6,7 +6,9 @@ import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.grpc.Attributes;
@@ -14,6 +16,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -22,24 +25,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * etcd's gRPC services for a {@link HttpFrontend}: the same calls, limits and statuses, without a
  * gRPC connection.
- *
- * <p>Responses are complete messages. One that does not fit into memory is refused with {@code
- * RESOURCE_EXHAUSTED}.
  */
 @ThreadSafe
 public final class GatewayServices {
   private final StoreService store;
   private final int messageBytesMax;
   private final RequestMemoryLimiter requests;
+  private final MethodTable grpc;
   private final MethodTable methods;
+  private final MethodTable wholeMethods;
 
   GatewayServices(
       StoreService store, List<ServerServiceDefinition> services, CallEnvironment environment) {
     this.store = store;
     this.messageBytesMax = environment.messageBytesMax();
     this.requests = environment.requests();
-    // Watches and ranges of gRPC clients write to HTTP/2 streams, which these calls do not have: a
-    // range that does not fit into memory waits for it, and is not sent in parts.
+    this.grpc = new MethodTable(services);
+    // The watches of gRPC clients write to HTTP/2 streams, which these calls do not have.
     List<ServerServiceDefinition> all = new ArrayList<>(services);
     all.add(
         new ServiceBuilder("etcdserverpb.Watch", environment)
@@ -48,11 +50,17 @@ public final class GatewayServices {
                 (shared, call, headers) ->
                     new GatewayWatchCall(store.watch(), shared, call, headers))
             .build());
+    this.methods = new MethodTable(all);
     all.add(
         new ServiceBuilder("etcdserverpb.KV", environment)
             .unary("Range", KvRequests::range, store.kv()::range, Replies::range)
             .build());
-    this.methods = new MethodTable(all);
+    this.wholeMethods = new MethodTable(all);
+  }
+
+  /** The methods as gRPC clients call them. */
+  MethodTable grpc() {
+    return grpc;
   }
 
   /** The attribute of a call that names the memory account of its connection. */
@@ -70,9 +78,52 @@ public final class GatewayServices {
     return messageBytesMax;
   }
 
-  /** The method with this full name, such as {@code etcdserverpb.KV/Put}; null if not served. */
+  /**
+   * The method with this full name, such as {@code etcdserverpb.KV/Put}; null if not served. Its
+   * calls have to be {@link PartedResponseClient}s.
+   */
   public @Nullable ServerMethodDefinition<Bytes, Reply> method(String fullName) {
     return methods.find("/" + fullName);
+  }
+
+  /** Like {@link #method}, but a response that does not fit into memory waits or is refused. */
+  public @Nullable ServerMethodDefinition<Bytes, Reply> methodWithWholeResponse(String fullName) {
+    return wholeMethods.find("/" + fullName);
+  }
+
+  /**
+   * The caller of a request outside etcd's API, which has no large response and is not cancelled.
+   */
+  public static Caller callerOf(Metadata headers, Attributes connection) {
+    return RequestMetadata.caller(
+        headers,
+        null,
+        new Caller.Call() {
+          @Override
+          public boolean ended() {
+            return false;
+          }
+
+          @Override
+          public void onEnd(Runnable action) {
+            // The call never ends early, so the action never runs.
+          }
+
+          @Override
+          public AnswerRoom room() {
+            return AnswerRoom.UNBOUNDED;
+          }
+
+          @Override
+          public String remoteAddress() {
+            return RequestMetadata.remoteAddress(connection);
+          }
+        });
+  }
+
+  /** The status that etcd's clients get for {@code refusal}. */
+  public static Status statusOf(StoreException refusal) {
+    return StatusMapping.of(refusal.reason());
   }
 
   /** The text that etcd's clients get when the store fails with {@code failure}. */

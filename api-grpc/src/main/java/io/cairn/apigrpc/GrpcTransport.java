@@ -61,7 +61,8 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
   private volatile @Nullable Running running;
 
   /** What is there between start and stop. */
-  private record Running(EventLoops loops, CallEnvironment environment, ServerSockets sockets) {}
+  private record Running(
+      EventLoops loops, CallEnvironment environment, ServerSockets sockets, Startup startup) {}
 
   /** A transport that is not started, and serves gRPC in plain text only. */
   public GrpcTransport(EventLog log, Optional<GrpcSettings> settings) {
@@ -116,6 +117,19 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
   public List<InetSocketAddress> startSecured(
       StoreService store, List<ListenAddress> addresses, TransportOptions options)
       throws IOException {
+    List<InetSocketAddress> bound = listen(addresses, options);
+    serve(store);
+    return bound;
+  }
+
+  /**
+   * The first half of a start: binds the addresses. Until {@link #serve}, the frontend responds to
+   * probes and scrapes, and other clients wait.
+   *
+   * @return the addresses bound, as for {@link #startSecured}
+   */
+  public List<InetSocketAddress> listen(List<ListenAddress> addresses, TransportOptions options)
+      throws IOException {
     if (running != null) {
       throw new IllegalStateException("the transport has been started already");
     }
@@ -127,28 +141,39 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     TlsGate gate =
         new TlsGate("client", isSecured ? tls.open(TlsProvider.Role.CLIENT_LISTENER) : null, log);
     CallEnvironment environment = environment(options);
-    List<ServerServiceDefinition> services = EtcdServices.of(store, environment);
-    GatewayServices gateway = new GatewayServices(store, services, environment);
-    Function<Channel, List<ChannelHandler>> protocols =
-        withFrontend(grpc(new MethodTable(services), environment, options), gateway);
     EventLoops loops = EventLoops.start(settings);
     ServerSockets sockets = new ServerSockets(loops.acceptors().next());
     ClientListener listener =
         new ClientListener(loops, gate, memory, options.connectionsMax(), sockets, log);
-    running = new Running(loops, environment, sockets);
+    Running started = new Running(loops, environment, sockets, new Startup());
+    running = started;
+    HttpFrontend.Requests shared =
+        frontend != null && frontend.sharesAddresses() ? frontend.open(started.startup) : null;
     try {
       List<InetSocketAddress> bound = new ArrayList<>();
       for (ListenAddress wanted : addresses) {
-        bound.add(listener.bind(wanted, protocols));
+        bound.add(
+            listener.bind(wanted, protocols(new ApiSelector.Apis(true, shared), started, options)));
       }
       for (Map.Entry<ListenAddress, HttpFrontend> http : httpAddresses.entrySet()) {
-        var _ = listener.bind(http.getKey(), _ -> http.getValue().handlers(gateway));
+        var apis = new ApiSelector.Apis(false, http.getValue().open(started.startup));
+        var _ = listener.bind(http.getKey(), protocols(apis, started, options));
       }
       return List.copyOf(bound);
     } catch (IOException e) {
       stop();
       throw e;
     }
+  }
+
+  /** The second half of a start: serves {@code store} on the addresses of {@link #listen}. */
+  public void serve(StoreService store) {
+    Running started = running;
+    if (started == null) {
+      throw new IllegalStateException("the transport does not listen");
+    }
+    List<ServerServiceDefinition> services = EtcdServices.of(store, started.environment);
+    started.startup.complete(new GatewayServices(store, services, started.environment));
   }
 
   private CallEnvironment environment(TransportOptions options) {
@@ -162,29 +187,33 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
         tracer);
   }
 
-  private static Function<Channel, List<ChannelHandler>> grpc(
-      MethodTable methods, CallEnvironment environment, TransportOptions options) {
-    return connection -> {
-      // etcd limits the rate of pings only on connections without TLS, and clients rely on that.
-      boolean isTls = connection.pipeline().get(SslHandler.class) != null;
-      Http2Options http2 =
-          new Http2Options(
-              Math.clamp(options.concurrentStreamsMax(), 1, Integer.MAX_VALUE),
-              RequestReader.WINDOW_BYTES,
-              isTls ? 0 : options.keepAliveMinMillis(),
-              options.keepAliveIntervalMillis(),
-              options.keepAliveTimeoutMillis());
-      return List.of(new Http2Handler(http2, new GrpcConnection(connection, methods, environment)));
-    };
+  /** Makes the handlers of a connection to an address with {@code apis}. */
+  private static Function<Channel, List<ChannelHandler>> protocols(
+      ApiSelector.Apis apis, Running started, TransportOptions options) {
+    Function<Channel, List<ChannelHandler>> http2 =
+        connection ->
+            List.of(
+                new Http2Handler(
+                    http2Options(connection, options),
+                    new ApiSelector(connection, apis, started.startup, started.environment)));
+    HttpFrontend.Requests frontend = apis.frontend();
+    return connection ->
+        frontend == null && started.startup.services() != null
+            ? http2.apply(connection)
+            : List.of(
+                new ProtocolDetector(
+                    started.startup, http2, frontend == null ? http2 : frontend::http1));
   }
 
-  /** Tells gRPC from HTTP/1.1, if there is a frontend for it. */
-  private Function<Channel, List<ChannelHandler>> withFrontend(
-      Function<Channel, List<ChannelHandler>> grpc, GatewayServices gateway) {
-    HttpFrontend http = frontend;
-    return http == null || !http.sharesAddresses()
-        ? grpc
-        : _ -> List.of(new ProtocolDetector(grpc, _ -> http.handlers(gateway)));
+  private static Http2Options http2Options(Channel connection, TransportOptions options) {
+    // etcd limits the rate of pings only on connections without TLS, and clients rely on that.
+    boolean isTls = connection.pipeline().get(SslHandler.class) != null;
+    return new Http2Options(
+        Math.clamp(options.concurrentStreamsMax(), 1, Integer.MAX_VALUE),
+        RequestReader.WINDOW_BYTES,
+        isTls ? 0 : options.keepAliveMinMillis(),
+        options.keepAliveIntervalMillis(),
+        options.keepAliveTimeoutMillis());
   }
 
   @Override

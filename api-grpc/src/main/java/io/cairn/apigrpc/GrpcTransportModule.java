@@ -29,7 +29,7 @@ public interface GrpcTransportModule {
   @BindsOptionalOf
   ClientMemory memory();
 
-  /** A distribution may serve HTTP/1.1 on the same addresses. */
+  /** A distribution may serve other HTTP requests on the same addresses. */
   @BindsOptionalOf
   HttpFrontend frontend();
 

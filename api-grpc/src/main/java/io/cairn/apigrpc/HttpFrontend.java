@@ -1,33 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Stream;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.tls.ListenAddress;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Serves connections that use HTTP/1.1.
+ * Serves the requests that are not gRPC.
  *
- * <p>The gRPC transport detects the protocol by the first bytes of a connection, so that both share
- * one port. A distribution without a frontend supports gRPC only.
+ * <p>The gRPC transport detects the version of HTTP by the first bytes of a connection. On HTTP/2,
+ * each request chooses its API by its content type. A distribution without a frontend supports gRPC
+ * only.
  */
 @ThreadSafe
 public interface HttpFrontend {
-  /**
-   * The handlers for a new connection, in the order of its pipeline; the first one gets the bytes
-   * of the socket. All of them run on the event loop of the connection.
-   */
-  List<ChannelHandler> handlers(GatewayServices services);
+  /** Prepares to serve the connections of a transport, which may not have its store yet. */
+  Requests open(Startup startup);
 
   /** Whether it also serves the addresses of gRPC. */
   default boolean sharesAddresses() {
     return true;
   }
 
-  /** Further addresses for HTTP/1.1 only, each with its own frontend. */
+  /** Further addresses without gRPC, each with its own frontend. */
   default Map<ListenAddress, HttpFrontend> addresses() {
     return Map.of();
+  }
+
+  /** Serves requests. Each method runs on the event loop of its connection. */
+  @ThreadSafe
+  interface Requests {
+    /**
+     * The handlers for a new HTTP/1.1 connection, in the order of its pipeline. The first one gets
+     * the bytes of the socket.
+     */
+    List<ChannelHandler> http1(Channel connection);
+
+    /**
+     * Serves one request of an HTTP/2 connection: listens to {@code stream}, or ends it at once.
+     */
+    void http2(Channel connection, Http2Stream stream, List<HeaderField> headers);
   }
 }

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,26 +18,44 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides by the first bytes of a connection whether it uses gRPC or HTTP/1.1.
+ * Detects by the first bytes of a connection whether it uses HTTP/2 or HTTP/1.1.
  *
  * <p>A client of HTTP/2 begins with a fixed preface, whose first word is not a method of HTTP/1.1.
- * The server must not send anything before the protocol is known: gRPC would send its settings at
- * once.
+ * The server must not send anything before the protocol is known, and HTTP/2 would send its
+ * settings at once.
+ *
+ * <p>While the member is starting, the settings also wait for a first request. gRPC clients send
+ * none before they have the settings, and use other members meanwhile, as they do with etcd. Probes
+ * and scrapers send their request at once.
  */
 @OnLane("event loop of the connection")
 final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private static final byte[] HTTP2 = {'P', 'R', 'I', ' '};
 
-  private final Function<Channel, List<ChannelHandler>> grpc;
-  private final Function<Channel, List<ChannelHandler>> http;
+  private static final int PREFACE_BYTES = 24;
+  private static final int FRAME_HEADER_BYTES = 9;
+  private static final int HEADERS_FRAME = 1;
+
+  /** The most that is held while the member is starting. The frames before a request are short. */
+  private static final int HELD_BYTES_MAX = 512;
+
+  private final Startup startup;
+  private final Function<Channel, List<ChannelHandler>> http2;
+  private final Function<Channel, List<ChannelHandler>> http1;
   private ByteBuf first = Unpooled.EMPTY_BUFFER;
   private @Nullable Future<?> timeout;
 
-  /** Replaces itself with the handlers that {@code grpc} or {@code http} make. */
+  /** Cancels the wait for the end of the start; null unless the connection waits for it. */
+  private @Nullable Runnable stopWaiting;
+
+  /** Replaces itself with the handlers that {@code http2} or {@code http1} make. */
   ProtocolDetector(
-      Function<Channel, List<ChannelHandler>> grpc, Function<Channel, List<ChannelHandler>> http) {
-    this.grpc = grpc;
-    this.http = http;
+      Startup startup,
+      Function<Channel, List<ChannelHandler>> http2,
+      Function<Channel, List<ChannelHandler>> http1) {
+    this.startup = startup;
+    this.http2 = http2;
+    this.http1 = http1;
   }
 
   @Override
@@ -60,7 +79,11 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf read = (ByteBuf) message;
-    first = first.isReadable() ? Unpooled.wrappedBuffer(first, read) : read;
+    if (first.isReadable()) {
+      first = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), first, read);
+    } else {
+      first = read;
+    }
     if (first.isReadable() && !isPrintable(first.getByte(first.readerIndex()))) {
       var _ = context.close(); // No request of any HTTP version begins like that.
       return;
@@ -68,12 +91,34 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     int known = Math.min(first.readableBytes(), HTTP2.length);
     for (int i = 0; i < known; i++) {
       if (first.getByte(first.readerIndex() + i) != HTTP2[i]) {
-        proceed(context, http.apply(context.channel()));
+        proceed(context, http1.apply(context.channel()));
         return;
       }
     }
-    if (known == HTTP2.length) {
-      proceed(context, grpc.apply(context.channel()));
+    if (known < HTTP2.length) {
+      return;
+    }
+    if (startup.services() != null || first.readableBytes() > HELD_BYTES_MAX || hasRequest()) {
+      proceed(context, http2.apply(context.channel()));
+    } else if (stopWaiting == null) {
+      stopWaiting = startup.whenReady(() -> context.executor().execute(() -> started(context)));
+    }
+  }
+
+  private boolean hasRequest() {
+    for (int frame = first.readerIndex() + PREFACE_BYTES;
+        frame + FRAME_HEADER_BYTES <= first.writerIndex();
+        frame += FRAME_HEADER_BYTES + first.getUnsignedMedium(frame)) {
+      if (first.getByte(frame + 3) == HEADERS_FRAME) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void started(ChannelHandlerContext context) {
+    if (!context.isRemoved()) {
+      proceed(context, http2.apply(context.channel()));
     }
   }
 
@@ -91,13 +136,18 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     // From this handler on, not from the head: TLS may precede it.
     context.fireChannelRead(bytes);
     context.fireChannelReadComplete();
-    pipeline.remove(this);
+    if (!context.isRemoved()) {
+      pipeline.remove(this);
+    }
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
     if (timeout != null) {
       timeout.cancel(false);
+    }
+    if (stopWaiting != null) {
+      stopWaiting.run();
     }
     // Not empty only if the connection ended before the protocol was known.
     first.release();

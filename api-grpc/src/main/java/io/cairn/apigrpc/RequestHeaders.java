@@ -119,7 +119,8 @@ final class RequestHeaders {
     metadata[metadataLength++] = value.getBytes(ISO_8859_1);
   }
 
-  private static boolean isGrpc(String type) {
+  /** Whether a request with this content type is gRPC. */
+  static boolean isGrpc(String type) {
     return type.equalsIgnoreCase(GRPC)
         || (type.regionMatches(true, 0, GRPC, 0, GRPC.length())
             && "+;".indexOf(type.charAt(GRPC.length())) >= 0);

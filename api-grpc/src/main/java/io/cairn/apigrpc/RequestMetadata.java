@@ -5,9 +5,11 @@ import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsIdentity;
 import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalMetadata.TrustedAsciiMarshaller;
 import io.grpc.Metadata;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -73,6 +75,15 @@ final class RequestMetadata {
         "true".equals(first(headers, HAS_LEADER)),
         headers.containsKey(GATEWAY_ACCEPT),
         call);
+  }
+
+  /** The host and port of a connection's client; empty if it has none. */
+  static String remoteAddress(Attributes connection) {
+    if (!(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address)) {
+      return "";
+    }
+    String host = address.getAddress().getHostAddress();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
   /** The version of the API that the client says it was made for, or null. */

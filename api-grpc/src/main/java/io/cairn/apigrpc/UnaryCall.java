@@ -134,6 +134,10 @@ final class UnaryCall<Q, R> extends EventLoopCall
     R answer = result;
     result = null;
     if (answer instanceof LongRangeResult range) {
+      if (call instanceof PartedResponseClient client) {
+        new GatewayLongAnswer(this, client, range).send();
+        return;
+      }
       if (!(call instanceof GrpcStream stream)) {
         range.close();
         fail(new StoreException(new Reason.ResponsesExhausted()));

@@ -3,9 +3,12 @@ package io.cairn.apigrpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Stream;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.transport.TransportOptions;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Addresses on which nothing but HTTP/1.1 is spoken. */
+/** Addresses without gRPC. */
 final class HttpListenerTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -48,9 +51,19 @@ final class HttpListenerTest {
     }
   }
 
-  private final class Frontend implements HttpFrontend {
+  private final class Frontend implements HttpFrontend, HttpFrontend.Requests {
     @Override
-    public List<ChannelHandler> handlers(GatewayServices services) {
+    public Requests open(Startup startup) {
+      return this;
+    }
+
+    @Override
+    public void http2(Channel connection, Http2Stream stream, List<HeaderField> headers) {
+      throw new AssertionError("the clients use HTTP/1.1");
+    }
+
+    @Override
+    public List<ChannelHandler> http1(Channel connection) {
       return List.of(new Connection());
     }
 
@@ -87,10 +100,16 @@ final class HttpListenerTest {
     transport.stop();
   }
 
+  private Socket connect() throws IOException {
+    Socket client = new Socket(address.getAddress(), address.getPort());
+    client.getOutputStream().write('G');
+    return client;
+  }
+
   /** Otherwise a watch that has no events would keep its connection for ever. */
   @Test
   void systemNoticesVanishedClients() throws Exception {
-    try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
+    try (Socket _ = connect()) {
       assertThat(keepAlive.get(10, TimeUnit.SECONDS)).isTrue();
     }
   }
@@ -98,7 +117,7 @@ final class HttpListenerTest {
   /** A connection closes when its response has been sent. */
   @Test
   void drainWaitsForConnectionsToClose() throws Exception {
-    try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
+    try (Socket _ = connect()) {
       var _ = keepAlive.get(10, TimeUnit.SECONDS);
 
       transport.drain(10_000);

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import io.grpc.Status;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * The error of a failed call, as HTTP clients get it: a refusal of the store, or one that only this
@@ -34,13 +33,25 @@ record ApiError(Status.Code code, String message) {
       new ApiError(
           Status.Code.RESOURCE_EXHAUSTED, "the body is larger than --max-request-bytes permits");
 
+  static final ApiError NO_MEMORY =
+      new ApiError(
+          Status.Code.UNAVAILABLE,
+          GatewayServices.textOf(new StoreException(new Reason.ClientMemoryExhausted())));
+
+  static final ApiError FOREIGN_ORIGIN =
+      new ApiError(
+          Status.Code.PERMISSION_DENIED,
+          "cairn: the request comes from a page of another origin; add the origin to --cors to"
+              + " allow it");
+
+  static final ApiError INTERNAL =
+      new ApiError(Status.Code.INTERNAL, "cairn: internal error; the member's log has the details");
+
   /** The text of the store for a request that is too large to be agreed on. */
   private static final String REQUEST_TOO_LARGE = "etcdserver: request is too large";
 
   /** How gRPC's text begins for a message that is longer than the server reads. */
   private static final String MESSAGE_TOO_LARGE = "grpc: received message larger than max";
-
-  private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
   private static final HttpResponseStatus CANCELLED =
       HttpResponseStatus.valueOf(499, "Client Closed Request");
@@ -66,17 +77,22 @@ record ApiError(Status.Code code, String message) {
   static ApiError responseTooLarge(long bytes, int bytesMax) {
     return new ApiError(
         Status.Code.RESOURCE_EXHAUSTED,
-        "the response has %d bytes, and HTTP clients get at most %d; set a limit, or use gRPC"
+        "the response has %d bytes, and /kv sends at most %d; set a lower limit, or use /v3/kv/range"
             .formatted(bytes, bytesMax));
   }
 
   /** Sends it as a whole response of the gateway. */
-  void send(CallOutput response) {
+  void send(HttpResponder response) {
+    send(response, json(false));
+  }
+
+  /** Sends a whole response with the status of this error and {@code json} as its body. */
+  void send(HttpResponder response, String json) {
     HttpHeaders more = new DefaultHttpHeaders();
     if (code == Status.Code.UNAUTHENTICATED) {
       more.set("WWW-Authenticate", message);
     }
-    response.send(httpStatus(), HttpResponder.JSON, json(), more);
+    response.send(httpStatus(), HttpResponder.JSON, json, more);
   }
 
   /** Sends it as a line of text, for people, with the status that HTTP has for it. */
@@ -91,12 +107,13 @@ record ApiError(Status.Code code, String message) {
         EmptyHttpHeaders.INSTANCE);
   }
 
-  /** The error as a JSON object. */
-  String json() {
-    Map<String, Object> error = new LinkedHashMap<>();
-    error.put("code", code.value());
-    error.put("message", message);
-    return JSON.toJson(error);
+  /** The error as a JSON object, which is or is not a part of a stream. */
+  String json(boolean isStreamed) {
+    return "{\"code\":"
+        + code.value()
+        + ",\"message\":"
+        + ResponseJson.quoted(message, isStreamed)
+        + "}";
   }
 
   /** The status that stands for the code. */
@@ -117,7 +134,7 @@ record ApiError(Status.Code code, String message) {
     };
   }
 
-  /** Ends a future with an error; an answer for a client and no accident, so without a trace. */
+  /** Refuses a request. It is a response and not a bug, so it has no stack trace. */
   static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

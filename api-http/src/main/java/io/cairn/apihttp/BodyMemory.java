@@ -3,23 +3,32 @@ package io.cairn.apihttp;
 
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory for the body of one request: small bodies need none, large ones wait at their clients
- * until there is room, as with gRPC. A client that then sends nothing more loses its room to others
- * that wait.
+ * The memory for the body of one request, which is charged to its connection.
+ *
+ * <p>As with gRPC, a large body also waits at its client until it is admitted, so that many large
+ * requests are served in turn and not refused. A client that then stops sending loses its
+ * reservation to the others that wait.
  */
 @OnLane("event loop of the connection")
 final class BodyMemory {
   private static final int SMALL_BYTES = 64 * 1024;
 
+  /** A body is in memory as it was received, and as an encoded request. */
+  private static final int COPIES = 2;
+
   private final GatewayServices services;
-  private final CallOutput response;
-  private final Runnable whenStalled;
+  private final HttpResponder response;
+  private final Consumer<ApiError> refuse;
+  private final MemoryCharge charge;
   private final long bytes;
   private GatewayServices.@Nullable Place place;
   private @Nullable Future<?> nextCheck;
@@ -31,64 +40,63 @@ final class BodyMemory {
   /**
    * The memory for the body of {@code request}.
    *
-   * @param copies how many times the body is in memory while the request is served
    * @param bytesMax the longest body that is accepted; one of unknown length counts as that
-   * @param whenStalled refuses the request, whose client has stopped sending while others wait
+   * @param refuse ends the request if there is no memory for it
    */
   BodyMemory(
       GatewayServices services,
       HttpRequest request,
-      CallOutput response,
-      int copies,
+      HttpResponder response,
       int bytesMax,
-      Runnable whenStalled) {
+      Consumer<ApiError> refuse) {
     this.services = services;
     this.response = response;
-    this.whenStalled = whenStalled;
-    this.bytes = copies * Math.min(HttpUtil.getContentLength(request, (long) bytesMax), bytesMax);
+    this.refuse = refuse;
+    this.charge = response.newCharge();
+    this.bytes = COPIES * Math.min(HttpUtil.getContentLength(request, (long) bytesMax), bytesMax);
   }
 
-  /**
-   * {@code received} bytes of the body have come, and more will.
-   *
-   * @return false if there is neither room nor a place to wait for it
-   */
-  boolean grow(int received) {
+  /** {@code received} bytes have arrived and take {@code heldBytes} of memory. More will follow. */
+  void grow(int received, long heldBytes) {
     size = received;
+    if (!charge.trySet(heldBytes)) {
+      refuse.accept(ApiError.NO_MEMORY);
+      return;
+    }
     if (received <= SMALL_BYTES || place != null) {
-      return true;
+      return;
     }
-    GatewayServices.Place reserved =
-        services.reserve(bytes, () -> response.loop().execute(() -> response.read(true)));
-    if (reserved == null) {
-      return false;
+    place = services.reserve(bytes, () -> response.execute(() -> response.read(true)));
+    if (place == null) {
+      refuse.accept(ApiError.TOO_MANY_REQUESTS);
+      return;
     }
-    place = reserved;
-    response.read(reserved.isTaken());
+    response.read(place.isTaken());
     checkLater();
-    return true;
   }
 
-  /** Whether the body waits for room, so that the client must not go on. */
+  /** Whether the body waits for admission, so that the client must not go on. */
   boolean isAwaited() {
     return place != null && !place.isTaken();
   }
 
   private void checkLater() {
     sizeSeen = isAwaited() ? -1 : size;
-    nextCheck = response.schedule(this::check, services.stalledMillis());
+    nextCheck =
+        response.schedule(this::check, TimeUnit.MILLISECONDS.toNanos(services.stalledMillis()));
   }
 
   private void check() {
     if (size == sizeSeen && services.isMemoryAwaited()) {
-      whenStalled.run();
+      refuse.accept(ApiError.TOO_MANY_REQUESTS);
     } else {
       checkLater();
     }
   }
 
-  /** The whole body has come. */
+  /** The whole body has arrived, and the caller charges the request that it makes of it. */
   void complete() {
+    charge.close();
     if (nextCheck != null) {
       nextCheck.cancel(false);
     }

@@ -3,7 +3,7 @@ package io.cairn.apihttp;
 
 import io.netty.buffer.ByteBuf;
 
-/** One request under way. All methods are called on the connection's event loop. */
+/** One request in flight. All methods are called on the connection's event loop. */
 interface Exchange {
   /** A request whose body does not matter. */
   Exchange IGNORES_BODY = (part, last) -> {};

@@ -18,22 +18,26 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Etcd's JSON gateway: a route for every call whose declaration names one. */
 final class Gateway {
+  private static final String PREFIX = "/v3/";
+  private static final String FORMER_PREFIX = "/v3beta/";
+
   private final GatewayServices services;
-  private final LongTexts texts;
 
   /**
    * A call that has a path.
@@ -67,9 +71,8 @@ final class Gateway {
             WatchGrpc.getServiceDescriptor());
   }
 
-  Gateway(GatewayServices services, LongTexts texts) {
+  Gateway(GatewayServices services) {
     this.services = services;
-    this.texts = texts;
   }
 
   /** The calls by their paths. */
@@ -86,15 +89,20 @@ final class Gateway {
       HttpResponder response) {
     Route route = Objects.requireNonNull(Routes.BY_PATH.get(path));
     var method = Objects.requireNonNull(services.method(route.method()));
-    long timeoutMillis = GatewayHeaders.timeoutMillisOf(request);
+    long timeoutNanos = GatewayHeaders.timeoutNanosOf(request);
     GatewayCall call =
-        new GatewayCall(services, texts, route, method, format, request, timeoutMillis, response);
+        new GatewayCall(services, route, method, format, request, timeoutNanos, response);
     call.send(first);
     return call;
   }
 
-  Endpoint endpoint(String path) {
-    return (request, response) -> begin(Routes.BY_PATH.get(path), request, response);
+  @Nullable Endpoint endpoint(String path) {
+    if (path.startsWith(FORMER_PREFIX)) {
+      return endpoint(PREFIX + path.substring(FORMER_PREFIX.length()));
+    }
+    return path.startsWith(PREFIX)
+        ? (request, response) -> begin(Routes.BY_PATH.get(path), request, response)
+        : null;
   }
 
   private Exchange begin(@Nullable Route route, HttpRequest request, HttpResponder response) {
@@ -113,22 +121,33 @@ final class Gateway {
       ApiError.unknownService(route.method()).send(response);
       return Exchange.IGNORES_BODY;
     }
-    long timeoutMillis;
+    long timeoutNanos;
     try {
-      timeoutMillis = GatewayHeaders.timeoutMillisOf(request);
+      timeoutNanos = GatewayHeaders.timeoutNanosOf(request);
     } catch (ApiError.Failure refusal) {
       refusal.error().send(response);
       return Exchange.IGNORES_BODY;
     }
-    Function<CallOutput, Exchange> calls =
-        output ->
-            new GatewayCall(
-                services, texts, route, method, JsonLines.FORMAT, request, timeoutMillis, output);
-    if (webSocket) {
-      response.openWebSocket(request, calls);
+    if (webSocket && !openWebSocket(request, response)) {
       return Exchange.IGNORES_BODY;
     }
-    return calls.apply(response);
+    return new GatewayCall(
+        services, route, method, JsonLines.FORMAT, request, timeoutNanos, response);
+  }
+
+  /** Returns false if the client has been told to use another version (RFC 6455, 4.4). */
+  private boolean openWebSocket(HttpRequest request, HttpResponder response) {
+    String version = WebSocketVersion.V13.toHttpHeaderValue();
+    if (!version.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {
+      response.send(
+          HttpResponseStatus.UPGRADE_REQUIRED,
+          "",
+          "",
+          new DefaultHttpHeaders().set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, version));
+      return false;
+    }
+    response.openWebSocket(GatewayCall.objectBytesMax(services));
+    return true;
   }
 
   private static Map<String, Route> routes(ServiceDescriptor... services) {
@@ -159,6 +178,6 @@ final class Gateway {
         && typed.getMessagePrototype() instanceof Message message) {
       return message;
     }
-    throw new IllegalStateException("generated methods know their messages: " + marshaller);
+    throw new IllegalStateException("the marshaller has no prototype: " + marshaller);
   }
 }

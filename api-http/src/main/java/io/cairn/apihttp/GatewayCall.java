@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.cairn.apigrpc.GatewayServices;
-import io.cairn.apigrpc.ResponseClient;
+import io.cairn.apigrpc.PartedResponseClient;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.v3electionpb.ElectionGrpc;
 import io.cairn.apiprotos.v3lockpb.LockGrpc;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -18,8 +18,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -29,25 +27,19 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of the JSON gateway: to the service a gRPC call like any other, to the client an HTTP
- * request whose body and response are JSON.
+ * One call of the JSON gateway. To the service it is a gRPC call like any other. To the client it
+ * is an HTTP request whose body and response are JSON.
  */
 @OnLane("event loop of the connection")
-final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, ResponseClient {
+final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, PartedResponseClient {
   /** Base64 and field names make a message longer in JSON. */
   private static final int JSON_PER_BYTE = 2;
 
-  /** How many requests of a stream may wait for the one before. */
+  /** How many requests of a stream may wait before reading pauses. */
   private static final int WAITING_MAX = 16;
 
-  /**
-   * The size of a message above which gRPC has to be used, or a limit: in JSON each is held several
-   * times while it is written.
-   */
-  static final int RESPONSE_BYTES_MAX = 8 << 20;
-
-  private static final HttpHeaders RESPONSE_HEADERS =
-      new DefaultHttpHeaders().set("Grpc-Metadata-Content-Type", "application/grpc");
+  /** The objects of a waiting request, without its bytes. */
+  private static final int REQUEST_BYTES = 64;
 
   /** The calls that wait for other clients. */
   private static final Set<String> AWAITING_OTHERS =
@@ -57,136 +49,159 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Re
           LockGrpc.getLockMethod().getFullMethodName(),
           WatchGrpc.getWatchMethod().getFullMethodName());
 
-  private final LongTexts texts;
+  private enum Input {
+    /** No request has arrived yet. */
+    EMPTY,
+    /** A stream has had a request, and more may follow. */
+    OPEN,
+    /** No further request will be read. */
+    ENDED,
+    /** The service has been told so. */
+    HALF_CLOSED
+  }
+
   private final Gateway.Route route;
-  private final StreamFormat format;
   private final MethodDescriptor<Bytes, Reply> method;
-  private final CallOutput response;
+  private final HttpResponder response;
+  private final GatewayResponse output;
   private final JsonObjects body;
-  private final Deque<Bytes> requests = new ArrayDeque<>();
+  private final BodyMemory bodyMemory;
+  private final Deque<Bytes> requests = new ArrayDeque<>(2);
+  private final MemoryCharge requestCharge;
   private final Attributes attributes;
   private final Listener<Bytes> listener;
-  private final BodyMemory memory;
 
-  /** Ends the call when the client's patience does; null if the client has not named any. */
-  private final @Nullable Future<?> timeout;
+  /** The deadline timer; null if the client set no deadline. */
+  private final @Nullable Future<?> timer;
 
+  private final long deadlineNanos;
+  private Input input = Input.EMPTY;
   private int asked;
-  private boolean hasRequest;
-  private boolean bodyEnded;
-  private boolean halfClosed;
   private boolean delivering = true; // Until the listener is known.
   private boolean closed;
   private boolean cancelled;
-  private @Nullable Reply answer;
 
   /**
    * Begins a call.
    *
-   * @param texts makes the answer of a call that has one
-   * @param timeoutMillis after what time it ends, 0 for never
+   * @param timeoutNanos the time after which it fails, 0 for never
    */
   GatewayCall(
       GatewayServices services,
-      LongTexts texts,
       Gateway.Route route,
       ServerMethodDefinition<Bytes, Reply> definition,
       StreamFormat format,
       HttpRequest request,
-      long timeoutMillis,
-      CallOutput response) {
-    this.texts = texts;
+      long timeoutNanos,
+      HttpResponder response) {
     this.route = route;
-    this.format = format;
     this.method = definition.getMethodDescriptor();
     this.response = response;
-    int objectBytesMax = JSON_PER_BYTE * services.messageBytesMax();
-    this.memory =
-        new BodyMemory(
-            services,
-            request,
-            response,
-            JSON_PER_BYTE,
-            objectBytesMax,
-            () -> fail(ApiError.TOO_MANY_REQUESTS));
+    this.deadlineNanos = response.nanos() + timeoutNanos;
+    this.output = new GatewayResponse(response, route, format, this::ready);
+    int objectBytesMax = objectBytesMax(services);
     this.body = new JsonObjects(objectBytesMax);
-    this.attributes = GatewayHeaders.attributesOf(request);
+    this.bodyMemory = new BodyMemory(services, request, response, objectBytesMax, this::refuse);
+    this.requestCharge = response.newCharge();
+    this.attributes = response.attributes();
     this.listener = GatewayServices.begin(definition, this, GatewayHeaders.metadataOf(request));
     this.delivering = false;
-    this.timeout =
-        timeoutMillis > 0 ? response.schedule(() -> fail(ApiError.TIMED_OUT), timeoutMillis) : null;
+    this.timer = timeoutNanos > 0 ? response.schedule(this::timeOut, timeoutNanos) : null;
+  }
+
+  /** The length of the longest JSON object that is read. */
+  static int objectBytesMax(GatewayServices services) {
+    return (int) Math.min((long) JSON_PER_BYTE * services.messageBytesMax(), 1 << 30);
   }
 
   @Override
   public void body(ByteBuf part, boolean last) {
-    if (closed || bodyEnded) {
+    if (closed || hasInputEnded()) {
       return;
     }
-    if (!body.take(part, this::parse)) {
-      fail(ApiError.BODY_TOO_LARGE);
+    if (!body.take(part, this::parse) && !hasInputEnded()) {
+      refuse(ApiError.BODY_TOO_LARGE);
       return;
     }
     if (last) {
       endBody();
-    } else if (!memory.grow(body.size())) {
-      fail(ApiError.TOO_MANY_REQUESTS);
+    }
+    if (hasInputEnded()) {
+      var _ = body.rest(); // As in etcd, what follows the one request is ignored.
+      bodyMemory.complete();
+    } else if (body.size() == 0) {
+      bodyMemory.release(); // A stream may go on for ever, and its next requests may be small.
+    } else {
+      bodyMemory.grow(body.size(), body.capacity());
     }
     deliver();
-    if (bodyEnded) {
-      memory.complete();
-    } else if (body.size() == 0) {
-      memory.release(); // A stream goes on, perhaps for ever, and its next requests may be small.
-    }
   }
 
-  /** Sends a request that does not come from the body, which is not looked at then. */
+  /** Sends a request that does not come from the body, which is then ignored. */
   void send(Message request) {
-    requests.add(Bytes.of(request.toByteArray()));
-    hasRequest = true;
-    bodyEnded = true;
+    enqueue(Bytes.of(request.toByteArray()));
+    input = Input.ENDED;
     deliver();
+  }
+
+  private boolean hasInputEnded() {
+    return input == Input.ENDED || input == Input.HALF_CLOSED;
   }
 
   private void endBody() {
-    String rest = body.rest();
+    Bytes rest = body.rest();
     if (!rest.isEmpty()) {
-      parse(rest); // It has no end, so this says what is wrong with it.
-    } else if (!hasRequest && method.getType().clientSendsOneMessage()) {
-      requests.add(Bytes.EMPTY);
+      parse(rest); // The object is incomplete, and the parser names the error.
+    } else if (input == Input.EMPTY && method.getType().clientSendsOneMessage()) {
+      enqueue(Bytes.EMPTY);
     }
-    bodyEnded = true;
+    input = Input.ENDED;
   }
 
-  private void parse(String json) {
-    if (closed || (hasRequest && method.getType().clientSendsOneMessage())) {
-      return; // As in etcd, what follows the one request is not looked at.
+  private void parse(Bytes json) {
+    if (closed || hasInputEnded()) {
+      return;
     }
-    hasRequest = true;
     try {
-      requests.add(Bytes.of(RequestJson.parse(json, route.request()).toByteArray()));
-      // A WebSocket has no end of its body that could be waited for.
-      bodyEnded = method.getType().clientSendsOneMessage();
+      enqueue(RequestJson.encode(json, route.request().getDescriptorForType()));
+      // The call does not wait for the end of the body, which a WebSocket does not have.
+      input = method.getType().clientSendsOneMessage() ? Input.ENDED : Input.OPEN;
     } catch (IOException e) {
-      fail(ApiError.malformed(String.valueOf(e.getMessage())));
+      refuse(ApiError.malformed(String.valueOf(e.getMessage())));
     }
   }
 
-  /** Hands on what the service has asked for. */
+  private void enqueue(Bytes request) {
+    if (requestCharge.tryAdd(REQUEST_BYTES + request.length())) {
+      requests.add(request);
+    } else {
+      refuse(ApiError.NO_MEMORY);
+    }
+  }
+
+  /** Passes on the requests that the service has asked for. */
   private void deliver() {
     if (delivering) {
       return;
     }
+    if (timer != null && response.nanos() - deadlineNanos >= 0) {
+      timeOut(); // A request whose deadline has passed must have no effect.
+    }
     delivering = true;
     while (asked > 0 && !closed && !requests.isEmpty()) {
       asked--;
-      listener.onMessage(requests.remove());
+      Bytes request = requests.remove();
+      listener.onMessage(request);
+      if (!method.getType().clientSendsOneMessage()) {
+        requestCharge.add(-REQUEST_BYTES - request.length());
+      }
     }
-    if (bodyEnded && requests.isEmpty() && !halfClosed && !closed) {
-      halfClosed = true;
+    if (input == Input.ENDED && requests.isEmpty() && !closed) {
+      input = Input.HALF_CLOSED;
       listener.onHalfClose();
     }
     delivering = false;
-    if (!memory.isAwaited() && !bodyEnded) {
+    if (!bodyMemory.isAwaited() && !hasInputEnded()) {
       response.read(requests.size() < WAITING_MAX);
     }
   }
@@ -199,89 +214,73 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Re
 
   @Override
   public void sendHeaders(Metadata headers) {
-    // They go out with the first message, whose status is not known before.
+    // They go out with the first message, because the status is not known before.
+  }
+
+  @Override
+  public void sendPart(Reply fields, Runnable whenWritten) {
+    respond(() -> output.addFields(fields, false, whenWritten));
   }
 
   @Override
   public void sendMessage(Reply message) {
-    if (closed) {
-      return;
-    }
-    if (message.size() > RESPONSE_BYTES_MAX) {
-      fail(ApiError.responseTooLarge(message.size(), RESPONSE_BYTES_MAX));
-      return;
-    }
-    if (!route.isStream()) {
-      answer = message;
-      return;
-    }
-    Message parsed = parsed(message);
-    beginStream();
-    response.write(format.part(parsed));
-    if (format.isLast(parsed)) {
-      closed = true;
-      cancelled = true;
-      response.endStream();
-    }
-  }
-
-  private Message parsed(Reply message) {
-    try {
-      return route.response().getParserForType().parseFrom(message.toByteArray());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the answer of " + route.method() + " is no message", e);
-    }
-  }
-
-  private void beginStream() {
-    if (!response.isStreaming()) {
-      response.beginStream(format.contentType(), RESPONSE_HEADERS);
-    }
+    respond(() -> {
+      if (!route.isStream()) {
+        output.addFields(message, true, () -> {});
+        return;
+      }
+      try {
+        if (!output.addMessage(message)) {
+          cancel(output::end);
+        }
+      } catch (ApiError.Failure refusal) {
+        cancel(() -> output.fail(refusal.error()));
+      }
+    });
   }
 
   @Override
   public void close(Status status, Metadata trailers) {
-    if (closed) {
-      return;
-    }
-    closed = true;
-    if (!status.isOk()) {
-      send(ApiError.of(status));
-    } else if (route.isStream()) {
-      beginStream();
-      response.endStream();
-    } else {
-      Reply whole = answer;
-      answer = null;
-      texts.send(
-          whole == null ? 0 : whole.size(),
-          response,
-          RESPONSE_HEADERS,
-          () -> whole == null ? "{}" : JsonLines.json(parsed(whole)));
+    respond(() -> {
+      closed = true;
+      if (status.isOk()) {
+        output.end();
+      } else {
+        output.fail(ApiError.of(status));
+      }
+    });
+  }
+
+  private void respond(Runnable step) {
+    if (!closed && !response.isComplete()) {
+      response.guard(step);
     }
   }
 
-  /** Ends the call on this side; the service learns of it as of a client that has gone. */
-  private void fail(ApiError error) {
-    if (!closed) {
+  private void timeOut() {
+    cancel(() -> output.fail(ApiError.TIMED_OUT));
+  }
+
+  private void refuse(ApiError error) {
+    cancel(() -> output.refuse(error));
+  }
+
+  /** Ends the call on this side. To the service, the client has gone. */
+  private void cancel(Runnable lastOutput) {
+    respond(() -> {
       closed = true;
       cancelled = true;
-      send(error);
-    }
+      lastOutput.run();
+    });
   }
 
-  private void send(ApiError error) {
-    if (response.isStreaming()) {
-      response.write(format.error(error));
-      response.endStream();
-    } else {
-      error.send(response);
-    }
+  private void ready() {
+    listener.onReady();
   }
 
   @Override
   public boolean isReady() {
-    return !closed && response.isWritable();
+    return !closed && output.isReady();
   }
 
   @Override
@@ -316,7 +315,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Re
 
   @Override
   public void writable() {
-    listener.onReady();
+    output.writable();
   }
 
   @Override
@@ -332,15 +331,15 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Re
   @Override
   public void cancelled() {
     cancelled = true;
-    closed = true;
-    release();
-    listener.onCancel();
+    completed();
   }
 
   private void release() {
-    memory.release();
-    if (timeout != null) {
-      timeout.cancel(false); // It may be hours away, and would keep this call in memory.
+    closed = true;
+    output.release();
+    bodyMemory.release();
+    if (timer != null) {
+      timer.cancel(false); // It may be hours away, and would keep this call in memory.
     }
   }
 }

@@ -2,17 +2,12 @@
 package io.cairn.apihttp;
 
 import io.cairn.apigrpc.GrpcTimeout;
-import io.grpc.Attributes;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +18,8 @@ final class GatewayHeaders {
 
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
-  /** The name of a WebSocket's protocol behind which browsers send a token. */
+  /** The name of a WebSocket's protocol after which browsers send a token. */
   static final String BEARER = "Bearer";
-
-  /** Set by {@link #noteClient}, which replaces what a client may have sent under this name. */
-  private static final String CLIENT = "cairn-client-address";
 
   private static final String METADATA_PREFIX = "grpc-metadata-";
 
@@ -38,31 +30,6 @@ final class GatewayHeaders {
 
   private static Metadata.Key<String> key(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-  }
-
-  /** Notes where {@code request} comes from, whatever the client says about that. */
-  static void noteClient(HttpRequest request, SocketAddress client) {
-    var _ =
-        client instanceof InetSocketAddress address
-            ? request
-                .headers()
-                .set(CLIENT, address.getAddress().getHostAddress() + " " + address.getPort())
-            : request.headers().remove(CLIENT);
-  }
-
-  /** What a connection of gRPC would know about the client. */
-  static Attributes attributesOf(HttpRequest request) {
-    String client = request.headers().get(CLIENT);
-    if (client == null) {
-      return Attributes.EMPTY;
-    }
-    int space = client.indexOf(' ');
-    return Attributes.newBuilder()
-        .set(
-            Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
-            new InetSocketAddress(
-                client.substring(0, space), Integer.parseInt(client.substring(space + 1))))
-        .build();
   }
 
   /** The headers as the metadata of a call. */
@@ -95,19 +62,21 @@ final class GatewayHeaders {
   }
 
   /**
-   * After how many milliseconds the client gives up, from {@code Grpc-Timeout}; 0 for never.
+   * The nanoseconds after which the client gives up, from {@code Grpc-Timeout}; 0 for never. As in
+   * etcd, a timeout of zero is no timeout, and a negative one has passed already.
    *
-   * @throws ApiError.Failure if that is no time
+   * @throws ApiError.Failure if the header is not a timeout
    */
-  static long timeoutMillisOf(HttpRequest request) {
+  static long timeoutNanosOf(HttpRequest request) {
     String text = request.headers().get("Grpc-Timeout", "");
     if (text.isEmpty()) {
       return 0;
     }
-    long nanos = GrpcTimeout.parseNanos(text);
+    boolean isNegative = text.startsWith("-");
+    long nanos = GrpcTimeout.parseNanos(isNegative ? text.substring(1) : text);
     if (nanos == GrpcTimeout.MALFORMED) {
       throw new ApiError.Failure(ApiError.malformed("invalid grpc-timeout: " + text));
     }
-    return Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
+    return isNegative ? Math.min(1, nanos) : nanos;
   }
 }

@@ -4,6 +4,7 @@ package io.cairn.apihttp;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.Startup;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
@@ -30,12 +31,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A check asks the store what a client would ask, without credentials. It passes with null, or
  * fails with the reason that the response names.
+ *
+ * <p>A member that is starting is alive and not ready. It may be recovering or waiting for a
+ * majority, and a restart would help with neither.
  */
 final class HealthEndpoints {
   private static final HttpHeaders NO_SNIFFING =
       new DefaultHttpHeaders().set("X-Content-Type-Options", "nosniff");
 
-  private final StoreService store;
+  private static final String STARTING = "the member is starting";
+  private static final String NO_LEADER = "RAFT NO LEADER";
+
+  private final Startup startup;
   private final HealthMetrics metrics;
   private final EventLog log;
   private final Map<String, Check> live = new LinkedHashMap<>();
@@ -43,18 +50,18 @@ final class HealthEndpoints {
 
   /** Completes with null, or with what is wrong. */
   private interface Check {
-    CompletionStage<@Nullable String> run();
+    CompletionStage<@Nullable String> run(StoreService store);
   }
 
-  HealthEndpoints(StoreService store, HealthMetrics metrics, EventLog log) {
+  HealthEndpoints(Startup startup, HealthMetrics metrics, EventLog log) {
     this.metrics = metrics;
-    this.store = store;
+    this.startup = startup;
     this.log = log;
-    live.put("serializable_read", () -> read(true));
-    ready.put("data_corruption", this::corruption);
-    ready.put("serializable_read", () -> read(true));
-    ready.put("linearizable_read", () -> read(false));
-    ready.put("non_learner", this::learner);
+    live.put("serializable_read", store -> read(store, true));
+    ready.put("data_corruption", HealthEndpoints::corruption);
+    ready.put("serializable_read", store -> read(store, true));
+    ready.put("linearizable_read", store -> read(store, false));
+    ready.put("non_learner", HealthEndpoints::learner);
   }
 
   @Nullable Endpoint endpoint(QueryStringDecoder uri) {
@@ -88,10 +95,16 @@ final class HealthEndpoints {
   private void run(
       String path, Map<String, Check> checks, boolean verbose, HttpResponder response) {
     Map<String, CompletableFuture<@Nullable String>> running = new LinkedHashMap<>();
-    checks.forEach((name, check) -> running.put(name, check.run().toCompletableFuture()));
-    var _ =
-        CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new))
-            .whenCompleteAsync((_, _) -> report(path, running, verbose, response), response.loop());
+    GatewayServices services = startup.services();
+    String whileStarting = path.startsWith("/livez") ? null : STARTING;
+    checks.forEach((name, check) ->
+        running.put(
+            name,
+            (services == null ? done(whileStarting) : check.run(services.store()))
+                .toCompletableFuture()));
+    response.when(
+        CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new)),
+        _ -> report(path, running, verbose, response));
   }
 
   private void report(
@@ -129,8 +142,14 @@ final class HealthEndpoints {
 
   /** Alarms, then a leader, then a read: the first that is wrong is the reason. */
   private void health(List<String> excluded, boolean serializable, HttpResponder response) {
-    var _ =
-        status()
+    GatewayServices services = startup.services();
+    if (services == null) {
+      answer(serializable ? null : NO_LEADER, response);
+      return;
+    }
+    StoreService store = services.store();
+    var verdict =
+        status(store)
             .thenCompose(status -> {
               for (Alarm alarm : status.alarms()) {
                 if (!excluded.contains(alarm.kind().name())) {
@@ -138,20 +157,20 @@ final class HealthEndpoints {
                 }
               }
               if (!serializable && status.leader() == 0) {
-                return done("RAFT NO LEADER");
+                return done(NO_LEADER);
               }
-              return read(serializable)
+              return read(store, serializable)
                   .thenApply(failure -> failure == null ? null : "RANGE ERROR:" + failure);
             })
-            .exceptionally(failure -> "RANGE ERROR:" + textOf(failure))
-            .thenAcceptAsync(reason -> answer(reason, response), response.loop());
+            .exceptionally(failure -> "RANGE ERROR:" + textOf(failure));
+    response.when(verdict, reason -> answer(reason, response));
   }
 
   private void answer(@Nullable String reason, HttpResponder response) {
     metrics.answered(reason == null);
     String body =
-        "{\"health\":\"%s\",\"reason\":\"%s\"}"
-            .formatted(reason == null, reason == null ? "" : escaped(reason));
+        "{\"health\":\"%s\",\"reason\":%s}"
+            .formatted(reason == null, ResponseJson.quoted(reason == null ? "" : reason, true));
     if (reason == null) {
       response.send(HttpResponseStatus.OK, HttpResponder.TEXT, body);
     } else {
@@ -160,28 +179,24 @@ final class HealthEndpoints {
     }
   }
 
-  private static String escaped(String text) {
-    return text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
-  }
-
-  private CompletionStage<MaintenanceService.Status> status() {
+  private static CompletionStage<MaintenanceService.Status> status(StoreService store) {
     return store.maintenance().status(Caller.LOCAL);
   }
 
-  private CompletionStage<@Nullable String> corruption() {
+  private static CompletionStage<@Nullable String> corruption(StoreService store) {
     return passes(
-        status(),
+        status(store),
         status ->
             status.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)
                 ? "alarm activated: CORRUPT"
                 : null);
   }
 
-  private CompletionStage<@Nullable String> learner() {
-    return passes(status(), status -> status.learner() ? "not supported for learner" : null);
+  private static CompletionStage<@Nullable String> learner(StoreService store) {
+    return passes(status(store), status -> status.learner() ? "not supported for learner" : null);
   }
 
-  private CompletionStage<@Nullable String> read(boolean serializable) {
+  private static CompletionStage<@Nullable String> read(StoreService store, boolean serializable) {
     RangeRequest first =
         new RangeRequest(
             KeyRange.ALL,
@@ -205,7 +220,7 @@ final class HealthEndpoints {
         (result, failure) -> failure == null ? judge.apply(result) : textOf(failure));
   }
 
-  private static CompletionStage<@Nullable String> done(String reason) {
+  private static CompletionStage<@Nullable String> done(@Nullable String reason) {
     return CompletableFuture.completedFuture(reason);
   }
 

@@ -3,45 +3,34 @@ package io.cairn.apihttp;
 
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.HttpFrontend;
+import io.cairn.apigrpc.Startup;
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Stream;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
-import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.channel.ChannelInitializer;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** The store over HTTP/1.1, on the addresses of the gRPC transport. */
+/** The store over HTTP/1.1 and HTTP/2, on the addresses of the gRPC transport. */
 @Singleton
 @ThreadSafe
 public final class HttpApi implements HttpFrontend {
-  /** All headers of a request together, as for gRPC; tokens can be long. */
-  private static final int HEADER_BYTES_MAX = 64 * 1024;
-
-  /** The request line; keys of the store may stand in it. */
-  private static final int LINE_BYTES_MAX = 64 * 1024;
-
-  /** How long a connection may say nothing between requests, or in the middle of one. */
-  private static final int SILENT_SECONDS_MAX = 300;
-
   private final EventLog log;
   private final HttpSettings settings;
   private final MetricsEndpoint metrics;
   private final LongTexts texts;
-
-  /** A sixteenth of the heap for slow readers: as much again is in use while it is written. */
-  private final OutputLimiter outputs =
-      new OutputLimiter(Runtime.getRuntime().maxMemory() / 16, System::nanoTime);
 
   /** An API that no connection uses yet. */
   @Inject
@@ -63,32 +52,81 @@ public final class HttpApi implements HttpFrontend {
     Map<ListenAddress, HttpFrontend> served = new LinkedHashMap<>();
     settings.addresses().forEach(address -> served.put(address, this));
     HttpFrontend monitoring =
-        services -> handlers(HttpRouter.forMonitoring(services, metrics, log));
+        startup -> new Routed(new HttpRouter(null, log, List.of(monitoring(startup))));
     settings.healthAddresses().forEach(address -> served.put(address, monitoring));
     return served;
   }
 
   @Override
-  public List<ChannelHandler> handlers(GatewayServices services) {
-    return handlers(HttpRouter.forClients(services, settings, metrics, texts, log));
+  public Requests open(Startup startup) {
+    HttpRouter.EndpointFinder afterStart =
+        uri -> {
+          GatewayServices services = startup.services();
+          return services == null ? null : storeEndpoint(services, uri.rawPath());
+        };
+    HttpRouter store = new HttpRouter(null, log, List.of(afterStart));
+    Endpoint deferred =
+        (request, response) ->
+            new DeferredExchange(startup, response, () -> store.begin(request, response));
+    return new Routed(
+        new HttpRouter(
+            new OriginPolicy(settings),
+            log,
+            List.of(
+                monitoring(startup),
+                uri -> startup.services() == null ? deferred : afterStart.find(uri))));
   }
 
-  /**
-   * The handlers of an HTTP connection to the port for members, which serve information about the
-   * members.
-   */
+  /** The handler of an HTTP/1.1 connection to the peer port, which describes the members. */
   public List<ChannelHandler> handlersForPeers(StoreService store) {
-    return handlers(HttpRouter.forPeers(store, log));
+    MemberEndpoints members = new MemberEndpoints(store);
+    HttpRouter router = new HttpRouter(null, log, List.of(uri -> members.endpoint(uri.rawPath())));
+    return List.of(
+        new ChannelInitializer<>() {
+          @Override
+          protected void initChannel(Channel connection) {
+            HttpConnectionHandler.handlers(connection, router)
+                .forEach(connection.pipeline()::addLast);
+          }
+        });
   }
 
-  private List<ChannelHandler> handlers(HttpRouter router) {
-    return List.of(
-        new HttpServerCodec(
-            new HttpDecoderConfig()
-                .setMaxInitialLineLength(LINE_BYTES_MAX)
-                .setMaxHeaderSize(HEADER_BYTES_MAX)),
-        new HttpServerExpectContinueHandler(),
-        new IdleStateHandler(SILENT_SECONDS_MAX, 0, 0),
-        new HttpConnectionHandler(router, outputs));
+  /** Health checks and metrics, which are also served while the member starts. */
+  private HttpRouter.EndpointFinder monitoring(Startup startup) {
+    HealthEndpoints health = new HealthEndpoints(startup, metrics.health(), log);
+    return uri ->
+        uri.rawPath().equals("/metrics")
+            ? (request, response) -> metrics.begin(request, response, startup.services() == null)
+            : health.endpoint(uri);
+  }
+
+  private @Nullable Endpoint storeEndpoint(GatewayServices services, String path) {
+    Gateway gateway = new Gateway(services);
+    Endpoint found = settings.gateway() ? gateway.endpoint(path) : null;
+    if (found == null) {
+      found = new KeyEndpoints(services, gateway, texts).endpoint(path);
+    }
+    if (found == null) {
+      found = new InformationEndpoints(services.store(), settings.gateway()).endpoint(path);
+    }
+    if (found == null) {
+      found = new LogLevelEndpoint(services, log).endpoint(path);
+    }
+    return found == null && settings.console() && settings.gateway()
+        ? ConsoleFiles.endpoint(path)
+        : found;
+  }
+
+  /** Serves both versions of HTTP through one router. */
+  private record Routed(HttpRouter router) implements Requests {
+    @Override
+    public List<ChannelHandler> http1(Channel connection) {
+      return HttpConnectionHandler.handlers(connection, router);
+    }
+
+    @Override
+    public void http2(Channel connection, Http2Stream stream, List<HeaderField> headers) {
+      Http2Request.open(connection, stream, headers, router);
+    }
   }
 }

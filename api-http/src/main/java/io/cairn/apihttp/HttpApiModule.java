@@ -6,10 +6,10 @@ import dagger.BindsOptionalOf;
 import dagger.Module;
 import io.cairn.apigrpc.HttpFrontend;
 
-/** Serves HTTP/1.1 beside gRPC; to be listed together with the module of the gRPC transport. */
+/** Serves HTTP alongside gRPC; to be listed together with the module of the gRPC transport. */
 @Module
 public interface HttpApiModule {
-  /** The gRPC transport hands connections of HTTP/1.1 to it. */
+  /** The gRPC transport passes it the requests that are not gRPC. */
   @Binds
   HttpFrontend bind(HttpApi api);
 

@@ -1,80 +1,105 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.cairn.http2.ConnectionMemory;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves one connection, a request at a time.
+ * Serves one HTTP/1.1 connection, a request at a time.
  *
- * <p>What a client sends before the response to its last request is complete waits here, and the
- * socket is not read further, so that a connection costs a bounded amount of memory. A request that
- * does not arrive in time ends the connection.
+ * <table>
+ * <caption>States</caption>
+ * <tr><th>from</th><th>to</th><th>because</th></tr>
+ * <tr><td>idle</td><td>receiving</td><td>the head of a request has arrived</td></tr>
+ * <tr><td>receiving</td><td>responding</td><td>its body has ended</td></tr>
+ * <tr><td>responding</td><td>idle</td><td>the response has been written</td></tr>
+ * <tr><td>receiving</td><td>discarding</td><td>the response has been written before the body
+ * ended</td></tr>
+ * <tr><td>discarding</td><td>idle</td><td>the body has ended</td></tr>
+ * <tr><td>any</td><td>ended</td><td>the last response has been written, a request is malformed, the
+ * connection has become a WebSocket, or the client has gone</td></tr>
+ * </table>
  *
- * <p>A client may close its sending side behind its last request, as {@code printf ... | nc} does,
- * and still gets the responses.
+ * <p>Requests that arrive while responding wait here, and the socket is not read further. A client
+ * may close its sending side after its last request, as {@code printf ... | nc} does, and still
+ * gets the responses.
  */
 @OnLane("event loop of the connection")
 final class HttpConnectionHandler extends ChannelDuplexHandler {
+  /** How long a connection may be silent between requests, or in the middle of one. */
+  private static final int SILENT_SECONDS_MAX = 300;
+
+  private enum State {
+    IDLE,
+    RECEIVING,
+    RESPONDING,
+    DISCARDING,
+    ENDED
+  }
+
+  private record InFlight(ServedRequest request, Http1Response sink) {}
+
   private final HttpRouter router;
-  private final OutputLimiter outputs;
+  private final SocketOutput output;
 
-  /** What follows the request under way; at most what one read of the socket holds. */
-  private final ArrayDeque<HttpObject> following = new ArrayDeque<>();
+  /** What has arrived after the request in flight. */
+  private final ArrayDeque<HttpObject> pipelined = new ArrayDeque<>();
 
-  private @Nullable Exchange exchange;
+  private final MemoryCharge pipelinedCharge;
+  private State state = State.IDLE;
 
-  /** Of the request under way, or the last one. */
-  private @Nullable HttpResponder responder;
+  /** Null unless the state is receiving or responding. */
+  private @Nullable InFlight inFlight;
 
-  private boolean requestComplete;
+  /** Whether the client has closed its sending side, which it may do in any state. */
+  private boolean isInputClosed;
 
-  /** Whether a response was complete before the exchange was known that it belongs to. */
-  private boolean writtenAtOnce;
-
-  /** Whether the loop over {@link #following} runs. */
-  private boolean proceeding;
-
-  /** The response that is being sent is the last one, once it is complete. */
-  private boolean closing;
-
-  /**
-   * The last response is complete, but its request is not. Many clients read only after they have
-   * sent all, and a connection that is closed before that resets them.
-   */
-  private boolean awaitsRequestEnd;
-
-  /** The client has closed its sending side. */
-  private boolean inputClosed;
-
-  /** The last response is complete, or nothing can be understood any more: the rest is dropped. */
-  private boolean ended;
-
-  HttpConnectionHandler(HttpRouter router, OutputLimiter outputs) {
+  private HttpConnectionHandler(Channel channel, HttpRouter router) {
     this.router = router;
-    this.outputs = outputs;
+    this.output = new SocketOutput(channel);
+    this.pipelinedCharge = ConnectionMemory.of(channel).newCharge();
+  }
+
+  /** All handlers of an HTTP/1.1 connection, in the order of its pipeline. */
+  static List<ChannelHandler> handlers(Channel channel, HttpRouter router) {
+    return List.of(
+        new IdleStateHandler(SILENT_SECONDS_MAX, 0, 0),
+        new RequestDecoder(ConnectionMemory.of(channel).newCharge()),
+        new HttpResponseEncoder(),
+        new HttpConnectionHandler(channel, router));
   }
 
   @Override
@@ -89,59 +114,41 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (message instanceof HttpObject part && !ended) {
-      if (exchange != null && requestComplete) {
-        following.add(part);
-        var _ = context.channel().config().setAutoRead(false);
-      } else {
-        take(context, part);
-      }
-    } else {
+    if (state == State.ENDED || !(message instanceof HttpObject part)) {
       ReferenceCountUtil.release(message);
+    } else if (state == State.RESPONDING) {
+      pipelined.add(part);
+      pipelinedCharge.add(bytesOf(part));
+      SocketOutput.read(context.channel(), false);
+    } else {
+      take(context, part);
     }
+  }
+
+  private static long bytesOf(HttpObject part) {
+    return switch (part) {
+      case HttpRequest request -> ServedRequest.bytesOf(request);
+      case LastHttpContent last ->
+          ServedRequest.FIELD_BYTES * (1L + last.trailingHeaders().size())
+              + last.content().readableBytes();
+      case HttpContent content -> ServedRequest.FIELD_BYTES + content.content().readableBytes();
+      default -> 0;
+    };
   }
 
   private void take(ChannelHandlerContext context, HttpObject part) {
     try {
       if (part.decoderResult().isFailure()) {
-        refuseUnreadable(context, part);
-        return;
-      }
-      if (part instanceof HttpRequest request) {
-        HttpResponseStatus mistake = mistakeOf(request);
-        if (mistake != null) {
-          refuse(context, mistake);
-          return;
-        }
-        requestComplete = false;
-        request.setUri(pathOf(request.uri()));
-        GatewayHeaders.noteClient(request, context.channel().remoteAddress());
-        HttpHeaders common = router.commonHeaders(request);
-        boolean keepAlive = HttpUtil.isKeepAlive(request) && !closing;
-        writtenAtOnce = false;
-        HttpResponder begun =
-            new HttpResponder(
-                context,
-                common,
-                request.protocolVersion(),
-                keepAlive,
-                outputs,
-                () -> written(context));
-        responder = begun;
-        exchange = router.begin(request, begun, context.pipeline().get(SslHandler.class) != null);
-        if (writtenAtOnce) {
-          written(context);
-        }
-      }
-      if (part instanceof HttpContent content) {
+        refuseUnreadable(context, part.decoderResult().cause());
+      } else if (part instanceof HttpRequest request) {
+        begin(context, request);
+      } else if (part instanceof HttpContent content) {
         boolean last = content instanceof LastHttpContent;
-        requestComplete = last;
-        Exchange current = exchange;
-        if (current != null) {
-          current.body(content.content(), last);
-        } else if (last && awaitsRequestEnd) {
-          end();
-          var _ = context.close();
+        if (last) {
+          state = state == State.RECEIVING ? State.RESPONDING : State.IDLE;
+        }
+        if (inFlight != null) {
+          inFlight.request.body(content.content(), last);
         }
       }
     } finally {
@@ -149,25 +156,33 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
   }
 
-  private void refuseUnreadable(ChannelHandlerContext context, HttpObject part) {
-    Exchange current = exchange;
-    exchange = null;
-    if (current != null) {
-      current.cancelled();
-    }
-    if (awaitsRequestEnd || (current != null && (responder == null || responder.hasBegun()))) {
-      var _ = context.close();
+  private void begin(ChannelHandlerContext context, HttpRequest request) {
+    HttpResponseStatus error = errorOf(request);
+    if (error != null) {
+      refuse(context, error);
       return;
     }
-    refuse(
-        context,
-        part.decoderResult().cause() instanceof TooLongHttpHeaderException
-            ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE
-            : HttpResponseStatus.BAD_REQUEST);
+    request.setUri(pathOf(request.uri()));
+    if (HttpUtil.is100ContinueExpected(request)) {
+      var _ =
+          context.writeAndFlush(
+              new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+    Http1Response sink =
+        new Http1Response(
+            context,
+            output,
+            new Progress(context),
+            request.protocolVersion(),
+            HttpUtil.isKeepAlive(request));
+    ServedRequest served = new ServedRequest(context.channel(), router, request, sink);
+    inFlight = new InFlight(served, sink);
+    state = State.RECEIVING;
+    served.begin();
   }
 
-  /** What Go's server, and etcd with it, refuses before it looks at the path. */
-  private static @Nullable HttpResponseStatus mistakeOf(HttpRequest request) {
+  /** The errors for which Go's server, and etcd with it, refuses a request whatever its path. */
+  private static @Nullable HttpResponseStatus errorOf(HttpRequest request) {
     if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)
         && request.headers().getAll(HttpHeaderNames.HOST).size() != 1) {
       return HttpResponseStatus.BAD_REQUEST;
@@ -192,158 +207,183 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
     return path < 0 ? "/" : uri.substring(path);
   }
 
-  /**
-   * Answers what cannot be served, and ends the connection: where a next request begins is open.
-   */
-  private void refuse(ChannelHandlerContext context, HttpResponseStatus status) {
-    end();
-    new HttpResponder(
-            context,
-            EmptyHttpHeaders.INSTANCE,
-            HttpVersion.HTTP_1_1,
-            false,
-            outputs,
-            () -> {
-              var _ = context.close();
-            })
-        .send(status, HttpResponder.TEXT, status.toString());
+  private void refuseUnreadable(ChannelHandlerContext context, Throwable cause) {
+    if (state == State.DISCARDING || (inFlight != null && inFlight.request.response().hasBegun())) {
+      closeGracefully(context);
+    } else {
+      refuse(
+          context,
+          cause instanceof TooLongHttpHeaderException
+              ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE
+              : HttpResponseStatus.BAD_REQUEST);
+    }
   }
 
-  /** The response is complete: the next request may follow, once this one has been read. */
-  private void written(ChannelHandlerContext context) {
-    Exchange done = exchange;
+  /** Rejects a request and closes the connection, because the next request's start is unknown. */
+  private void refuse(ChannelHandlerContext context, HttpResponseStatus status) {
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(status.toString(), US_ASCII));
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
+        .set(HttpHeaderNames.CONTENT_TYPE, HttpResponder.TEXT)
+        .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+    var _ = context.write(response);
+    closeGracefully(context);
+  }
+
+  /** The response has been written: serves the requests that have arrived meanwhile. */
+  private void proceed(ChannelHandlerContext context) {
+    InFlight done = inFlight;
     if (done == null) {
-      writtenAtOnce = true;
+      return; // The connection has ended.
+    }
+    inFlight = null;
+    done.request.completed();
+    if (!done.sink.isKeptAlive()) {
+      closeGracefully(context);
       return;
     }
-    done.completed();
-    exchange = null;
-    boolean last = responder == null || !responder.isKeptAlive();
-    if (closing || (last && (requestComplete || inputClosed))) {
-      end();
-      var _ = context.close();
-    } else if (last) {
-      awaitsRequestEnd = true;
-      readOn(context);
-    } else if (!proceeding) {
-      proceed(context);
+    state = state == State.RECEIVING ? State.DISCARDING : State.IDLE;
+    readOn(context);
+    while (!pipelined.isEmpty() && state != State.RESPONDING) {
+      HttpObject next = pipelined.remove();
+      pipelinedCharge.add(-bytesOf(next));
+      readOn(context); // Before the request is taken, because it may pause reading.
+      take(context, next);
     }
-  }
-
-  /**
-   * Goes on with what has arrived meanwhile. A response that is complete at once returns to this
-   * loop: if it began another one, each of many small requests would take its part of the stack.
-   */
-  private void proceed(ChannelHandlerContext context) {
-    proceeding = true;
-    try {
-      while (!following.isEmpty() && (exchange == null || !requestComplete)) {
-        HttpObject next = following.remove();
-        readOn(context); // Before the request is taken, which may want its body to wait.
-        take(context, next);
-      }
-      if (exchange == null && inputClosed) {
-        end();
-        var _ = context.close();
-      } else if (exchange == null) {
-        readOn(context);
-      }
-    } finally {
-      proceeding = false;
-    }
+    closeIfAbandoned(context);
   }
 
   private void readOn(ChannelHandlerContext context) {
-    if (following.isEmpty()) {
-      var _ = context.channel().config().setAutoRead(true);
+    if (pipelined.isEmpty()) {
+      SocketOutput.read(context.channel(), true);
     }
   }
 
-  /** No further request is served, whatever has come of it. */
+  /** Closes the connection if the client has closed its side and no response can be expected. */
+  private void closeIfAbandoned(ChannelHandlerContext context) {
+    if (!isInputClosed || state == State.ENDED) {
+      return;
+    }
+    if (inFlight == null) {
+      closeGracefully(context);
+    } else if (!inFlight.request.response().isComplete()
+        && (state == State.RECEIVING || inFlight.request.awaitsOthers())) {
+      output.cutOff();
+    }
+  }
+
+  private void closeGracefully(ChannelHandlerContext context) {
+    end();
+    ChannelHandlerContext pastEncoder = context.pipeline().context(HttpResponseEncoder.class);
+    if (pastEncoder != null) {
+      var _ =
+          pastEncoder
+              .writeAndFlush(Unpooled.EMPTY_BUFFER)
+              .addListener(_ -> LingeringClose.close(context.channel()));
+    }
+  }
+
+  /** No further request is served. */
   private void end() {
-    ended = true;
-    dropFollowing();
-  }
-
-  private void dropFollowing() {
-    following.forEach(ReferenceCountUtil::release);
-    following.clear();
-  }
-
-  /** The connection has become a WebSocket. */
-  @Override
-  public void handlerRemoved(ChannelHandlerContext context) {
-    dropFollowing();
-    allowHalfClosure(context, false); // Both sides close a WebSocket.
-    if (inputClosed) {
-      var _ = context.channel().close();
+    state = State.ENDED;
+    pipelined.forEach(ReferenceCountUtil::release);
+    pipelined.clear();
+    pipelinedCharge.close();
+    InFlight cancelled = inFlight;
+    inFlight = null;
+    if (cancelled != null) {
+      cancelled.request.cancelled();
     }
   }
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    Exchange current = exchange;
-    if (current != null && context.channel().isWritable()) {
-      current.writable();
+    if (inFlight != null && context.channel().isWritable()) {
+      inFlight.request.writable();
     }
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
-      inputClosed(context);
+      isInputClosed = true;
+      closeIfAbandoned(context);
+    } else if (event instanceof IdleStateEvent && awaitsClient()) {
+      output.cutOff();
+    }
+  }
+
+  /** The client of a stream may send a further request at any time, or never. */
+  private boolean awaitsClient() {
+    return inFlight == null
+        || (state == State.RECEIVING && !inFlight.request.response().hasBegun());
+  }
+
+  /** The server stops. A response in flight may end first. */
+  @Override
+  public void close(ChannelHandlerContext context, ChannelPromise promise) {
+    if (state == State.IDLE) {
+      var _ = context.close(promise);
       return;
     }
-    boolean waitsForRequest = exchange == null || (!requestComplete && !isStreaming());
-    if (event instanceof IdleStateEvent && waitsForRequest) {
-      var _ = context.close();
-    }
-  }
-
-  /** Nothing more comes from the client, which may be gone or wait for responses. */
-  private void inputClosed(ChannelHandlerContext context) {
-    inputClosed = true;
-    Exchange current = exchange;
-    if (ended) {
-      return; // The connection closes when the last response has been written.
-    }
-    boolean answered = responder != null && responder.isComplete();
-    if (current == null || (!answered && (!requestComplete || current.awaitsOthers()))) {
-      end();
-      var _ = context.close();
-    }
-  }
-
-  /** A client of a stream may send a further request at any time, or never. */
-  private boolean isStreaming() {
-    return responder != null && responder.isStreaming();
-  }
-
-  /** The server stops, or something failed: a response under way may end first. */
-  @Override
-  public void close(ChannelHandlerContext context, ChannelPromise promise) throws Exception {
-    if (exchange == null || closing) {
-      super.close(context, promise);
-    } else {
-      closing = true;
-      var _ = context.channel().closeFuture().addListener(_ -> promise.trySuccess());
+    var _ = context.channel().closeFuture().addListener(_ -> promise.trySuccess());
+    if (inFlight != null) {
+      inFlight.sink.makeLast();
+    } else if (state == State.DISCARDING) {
+      closeGracefully(context);
     }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    Exchange current = exchange;
-    exchange = null;
-    if (current != null) {
-      current.cancelled();
-    }
     end();
     context.fireChannelInactive();
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    closing = true; // A broken connection, or a mistake of ours: nothing more can be said on it.
-    var _ = context.close();
+    HttpResponder.report(router.log(), cause);
+    output.cutOff();
+  }
+
+  /** Receives the events of the response in flight. */
+  private final class Progress implements Http1Response.Owner {
+    private final ChannelHandlerContext context;
+
+    Progress(ChannelHandlerContext context) {
+      this.context = context;
+    }
+
+    /** The endpoint may still be on the stack, so the connection goes on in a separate task. */
+    @Override
+    public void written() {
+      context
+          .executor()
+          .execute(() -> {
+            try {
+              proceed(context);
+            } catch (RuntimeException | Error e) {
+              exceptionCaught(context, e);
+            }
+          });
+    }
+
+    @Override
+    public ResponseSink upgrade(HttpRequest request, HttpHeaders headers, int frameBytesMax) {
+      ServedRequest served = Objects.requireNonNull(inFlight).request;
+      WebSocketHandler socket = new WebSocketHandler(context.channel(), served, router.log());
+      socket.accept(request, headers, frameBytesMax);
+      inFlight = null;
+      end();
+      allowHalfClosure(context, false); // Both sides close a WebSocket.
+      var _ = context.pipeline().replace(HttpConnectionHandler.this, null, socket);
+      if (isInputClosed) {
+        output.cutOff();
+      }
+      return socket;
+    }
   }
 }

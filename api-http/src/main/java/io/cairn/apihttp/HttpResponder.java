@@ -1,134 +1,210 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
+import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.ResponseClient;
+import io.cairn.http2.ConnectionMemory;
+import io.cairn.http2.Http2Handler;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.StoreException;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
-import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
-import io.netty.handler.codec.http.websocketx.WebSocketVersion;
-import java.util.concurrent.Executor;
+import io.netty.handler.ssl.SslHandler;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Writes the response to one request: whole, or as a stream of lines. */
+/**
+ * Writes the response to one request, whole or as a stream, in any version of HTTP.
+ *
+ * <p>Endpoints run all their code through {@link #guard}, {@link #execute}, {@link #schedule} or
+ * {@link #when}. An exception therefore always reaches the client, and the log if it is a bug.
+ */
 @OnLane("event loop of the connection")
-final class HttpResponder implements CallOutput {
+final class HttpResponder implements ResponseClient {
   static final String JSON = "application/json";
   static final String TEXT = "text/plain; charset=utf-8";
 
-  /** What is written at once: the progress of a slow client is seen after each piece. */
+  /** The size of one write. The progress of a slow client is seen after each piece. */
   static final int PIECE_BYTES = 64 * 1024;
 
-  /** A message of a WebSocket; the call that it belongs to has a bound of its own. */
-  private static final int MESSAGE_BYTES_MAX = 1 << 20;
+  private enum State {
+    PENDING,
+    STREAMING,
+    COMPLETE
+  }
 
-  private final ChannelHandlerContext context;
+  private final Channel channel;
+  private final HttpRequest request;
   private final HttpHeaders common;
-  private final HttpVersion version;
-
-  /** Whether another request may follow on the connection. */
-  private boolean keepAlive;
-
-  private final OutputLimiter outputs;
-  private final Runnable whenWritten;
-  private boolean streaming;
-  private boolean ended;
-  private long takenBytes;
+  private final EventLog log;
+  private final List<MemoryCharge> charges = new ArrayList<>(4);
+  private ResponseSink sink;
+  private State state = State.PENDING;
 
   /**
-   * The response to a request.
+   * The response to {@code request}.
    *
-   * @param common headers of every response on this connection
-   * @param version what the client speaks
-   * @param outputs bounds what streams write
-   * @param whenWritten runs once the whole response has been handed to the operating system
+   * @param common headers that every response has
    */
   HttpResponder(
-      ChannelHandlerContext context,
-      HttpHeaders common,
-      HttpVersion version,
-      boolean keepAlive,
-      OutputLimiter outputs,
-      Runnable whenWritten) {
-    this.outputs = outputs;
-    this.context = context;
+      Channel channel, HttpRequest request, ResponseSink sink, HttpHeaders common, EventLog log) {
+    this.channel = channel;
+    this.request = request;
+    this.sink = sink;
     this.common = common;
-    this.version = version;
-    this.keepAlive = keepAlive;
-    this.whenWritten = whenWritten;
+    this.log = log;
   }
 
-  @Override
-  public Executor loop() {
-    return context.executor();
-  }
-
-  @Override
-  public Future<?> schedule(Runnable action, long delayMillis) {
-    return context.executor().schedule(action, delayMillis, TimeUnit.MILLISECONDS);
-  }
-
-  @Override
-  public void read(boolean on) {
-    if (context.channel().config().isAutoRead() != on) {
-      var _ = context.channel().config().setAutoRead(on);
+  /** Logs an exception of a connection, unless it only means that the client has gone. */
+  static void report(EventLog log, Throwable failure) {
+    if (!Http2Handler.isOfNetwork(failure)) {
+      StringWriter trace = new StringWriter();
+      failure.printStackTrace(new PrintWriter(trace));
+      log.error("a request failed unexpectedly", field("error", trace.toString()));
     }
   }
 
-  @Override
-  public boolean isWritable() {
-    return context.channel().isWritable();
+  boolean isEncrypted() {
+    return channel.pipeline().get(SslHandler.class) != null;
   }
 
-  @Override
-  public boolean isStreaming() {
-    return streaming;
+  /** The connection, as the calls of the API see it. */
+  Attributes attributes() {
+    return Attributes.newBuilder()
+        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
+        .set(GatewayServices.memoryKey(), ConnectionMemory.of(channel))
+        .build();
   }
 
-  /** Whether the client has been sent anything of the response. */
+  ByteBufAllocator allocator() {
+    return channel.alloc();
+  }
+
+  /** The time of the clock that {@link #schedule} uses. */
+  long nanos() {
+    return channel.eventLoop().ticker().nanoTime();
+  }
+
+  /** A charge on the connection's memory account, which is released when the request ends. */
+  MemoryCharge newCharge() {
+    MemoryCharge charge = ConnectionMemory.of(channel).newCharge();
+    charges.add(charge);
+    return charge;
+  }
+
+  /** The request has ended, and nothing more is sent. */
+  void release() {
+    state = State.COMPLETE;
+    charges.forEach(MemoryCharge::close);
+  }
+
+  /** Runs {@code action}, and ends the response with the error if it throws. */
+  void guard(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
+  /** Runs {@code action} on the event loop later. Any thread may call this. */
+  void execute(Runnable action) {
+    try {
+      channel.eventLoop().execute(() -> guard(action));
+    } catch (RejectedExecutionException stopped) {
+      // The server has stopped and closed the connection. The calling lane must not fail.
+    }
+  }
+
+  /** Runs {@code action} on the event loop after a delay, unless it is cancelled before. */
+  Future<?> schedule(Runnable action, long delayNanos) {
+    return channel.eventLoop().schedule(() -> guard(action), delayNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Runs {@code respond} on the event loop with the result, or sends the reason for its failure.
+   */
+  <T extends @Nullable Object> void when(CompletionStage<T> result, Consumer<T> respond) {
+    var _ =
+        result.whenComplete((value, failure) ->
+            execute(failure == null ? () -> respond.accept(value) : () -> fail(failure)));
+  }
+
+  private void fail(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof ApiError.Failure refusal && state != State.STREAMING) {
+      refusal.error().sendText(this);
+    } else if (cause instanceof StoreException refusal && state != State.STREAMING) {
+      ApiError.of(GatewayServices.statusOf(refusal)).sendText(this);
+    } else {
+      report(log, new IllegalStateException("cannot serve " + request.method(), cause));
+      if (state == State.PENDING) {
+        ApiError.INTERNAL.send(this);
+      } else {
+        cutOff(); // The client must not mistake what it has received for the whole response.
+      }
+    }
+  }
+
+  /** Pauses or resumes reading the request. What is not read waits at the client. */
+  void read(boolean on) {
+    if (state != State.COMPLETE) {
+      sink.read(on);
+    }
+  }
+
+  /** Whether the client takes more; otherwise output accumulates in memory. */
+  boolean isWritable() {
+    return state != State.COMPLETE && sink.isWritable();
+  }
+
+  /** Whether the client has been sent any part of the response. */
   boolean hasBegun() {
-    return streaming || ended;
+    return state != State.PENDING;
   }
 
-  /** Whether nothing will be added to the response; the client may not have taken all of it. */
+  /** Whether nothing will be added to the response. The client may not have taken all of it. */
   boolean isComplete() {
-    return ended;
-  }
-
-  /** Whether another request may follow on the connection. */
-  boolean isKeptAlive() {
-    return keepAlive;
+    return state == State.COMPLETE;
   }
 
   @Override
   public long takenBytes() {
-    return takenBytes;
+    return sink.takenBytes();
   }
 
   @Override
   public void cutOff() {
-    OutputLimiter.cutOff(context.channel());
+    state = State.COMPLETE;
+    sink.cutOff();
   }
 
   /** Sends a whole response. */
@@ -136,141 +212,77 @@ final class HttpResponder implements CallOutput {
     send(status, contentType, body, EmptyHttpHeaders.INSTANCE);
   }
 
-  @Override
-  public void send(HttpResponseStatus status, String contentType, String body, HttpHeaders more) {
+  /** Sends a whole response with further headers. */
+  void send(HttpResponseStatus status, String contentType, String body, HttpHeaders more) {
     send(status, contentType, body.getBytes(UTF_8), more);
   }
 
-  /** Sends a whole response with further headers. */
   void send(HttpResponseStatus status, String contentType, byte[] body, HttpHeaders more) {
-    if (ended) {
+    send(status, contentType, Unpooled.wrappedBuffer(body), more);
+  }
+
+  void send(HttpResponseStatus status, String contentType, ByteBuf body, HttpHeaders more) {
+    if (state != State.PENDING) {
       return;
     }
-    HttpHeaders headers = new DefaultHttpHeaders().add(common).add(more);
-    if (!status.equals(HttpResponseStatus.NOT_MODIFIED)) { // It would be the length of the value.
-      headers.set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+    HttpHeaders headers = headers(contentType, more);
+    if (!status.equals(HttpResponseStatus.NOT_MODIFIED)
+        && !status.equals(HttpResponseStatus.NO_CONTENT)) {
+      headers.set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
     }
-    if (!contentType.isEmpty()) {
-      headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
-    }
-    HttpUtil.setKeepAlive(headers, version, keepAlive);
-    if (body.length <= PIECE_BYTES) {
-      finish(
-          new DefaultFullHttpResponse(
-              HttpVersion.HTTP_1_1,
-              status,
-              Unpooled.wrappedBuffer(body),
-              headers,
-              EmptyHttpHeaders.INSTANCE),
-          body.length);
-    } else {
-      var _ = context.write(new DefaultHttpResponse(HttpVersion.HTTP_1_1, status, headers));
-      writePieces(body);
-      finish(LastHttpContent.EMPTY_LAST_CONTENT, 0);
-    }
+    state = State.COMPLETE;
+    sink.send(
+        status, headers, request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : body);
   }
 
-  private void writePieces(byte[] body) {
-    for (int from = 0; from < body.length; from += PIECE_BYTES) {
-      int bytes = Math.min(PIECE_BYTES, body.length - from);
-      outputs.add(context.channel(), bytes);
-      var _ =
-          context
-              .write(new DefaultHttpContent(Unpooled.wrappedBuffer(body, from, bytes)))
-              .addListener(_ -> taken(bytes));
-    }
-  }
-
-  private void taken(int bytes) {
-    takenBytes += bytes;
-    outputs.add(context.channel(), -bytes);
-  }
-
-  /** Sends an error as etcd's pages do: a line of text that no browser takes for anything else. */
+  /** Sends an error as etcd does: a line of text, which browsers must not interpret. */
   void sendError(HttpResponseStatus status, String text, HttpHeaders more) {
     send(status, TEXT, text + "\n", more.copy().set("X-Content-Type-Options", "nosniff"));
   }
 
-  @Override
-  public void beginStream(String contentType, HttpHeaders more) {
-    streaming = true;
-    HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-    response.headers().add(common).add(more).set(HttpHeaderNames.CONTENT_TYPE, contentType);
-    if (version.equals(HttpVersion.HTTP_1_0)) {
-      keepAlive = false; // Its clients know the end of a stream by that of the connection.
-    } else {
-      response.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-    }
-    HttpUtil.setKeepAlive(response.headers(), version, keepAlive);
-    var _ = context.writeAndFlush(response);
-  }
-
-  @Override
-  public void write(String part) {
-    if (!ended) {
-      writePieces(part.getBytes(UTF_8));
-      context.flush();
+  /** Begins a response of unknown length, unless it has begun. */
+  void beginStream(String contentType, HttpHeaders more) {
+    if (state == State.PENDING) {
+      HttpHeaders headers = headers(contentType, more);
+      state = State.STREAMING;
+      sink.begin(HttpResponseStatus.OK, headers);
     }
   }
 
-  @Override
-  public void endStream() {
-    if (!ended) {
-      finish(LastHttpContent.EMPTY_LAST_CONTENT, 0);
+  /** Gives the length of the next message of a stream, which is written in several pieces. */
+  void announce(long messageBytes) {
+    sink.announce(messageBytes);
+  }
+
+  /** Sends a piece of a stream, which must be a heap buffer. */
+  void write(ByteBuf piece, boolean endsMessage) {
+    if (state == State.STREAMING) {
+      sink.write(piece, endsMessage);
+    }
+  }
+
+  void endStream() {
+    if (state == State.STREAMING) {
+      state = State.COMPLETE;
+      sink.end();
     }
   }
 
   /**
-   * Turns the connection into a WebSocket.
+   * Turns the connection into a WebSocket, which then carries the request's body and the response.
    *
-   * @param request asks for it
-   * @param calls begins the call that the WebSocket carries
+   * @throws ApiError.Failure if the request does not allow it
    */
-  void openWebSocket(HttpRequest request, Function<CallOutput, Exchange> calls) {
-    var factory =
-        new WebSocketServerHandshakerFactory("/", GatewayHeaders.BEARER, false, MESSAGE_BYTES_MAX);
-    WebSocketServerHandshaker handshaker = factory.newHandshaker(request);
-    if (handshaker == null) {
-      // The client may ask again on this connection (RFC 6455, section 4.4).
-      send(
-          HttpResponseStatus.UPGRADE_REQUIRED,
-          "",
-          new byte[0],
-          new DefaultHttpHeaders()
-              .set(
-                  HttpHeaderNames.SEC_WEBSOCKET_VERSION, WebSocketVersion.V13.toHttpHeaderValue()));
-      return;
-    }
-    ended = true;
-    FullHttpRequest whole =
-        new DefaultFullHttpRequest(
-            request.protocolVersion(), HttpMethod.GET, request.uri(), Unpooled.EMPTY_BUFFER);
-    whole.headers().set(request.headers());
-    var _ =
-        handshaker
-            .handshake(context.channel(), whole, common, context.newPromise())
-            .addListener(opened -> {
-              if (!opened.isSuccess()) {
-                var _ = context.close();
-              }
-            });
-    Exchange call = calls.apply(new WebSocketOutput(context.channel(), outputs));
-    var _ = context.pipeline().replace(context.handler(), null, new WebSocketHandler(call));
+  void openWebSocket(int frameBytesMax) {
+    sink = sink.upgrade(request, common, frameBytesMax);
   }
 
-  private void finish(Object last, int bytes) {
-    ended = true;
-    outputs.add(context.channel(), bytes);
-    var _ =
-        context
-            .writeAndFlush(last)
-            .addListener(written -> {
-              taken(bytes);
-              if (written.isSuccess()) {
-                whenWritten.run();
-              } else {
-                var _ = context.close();
-              }
-            });
+  boolean isWebSocket() {
+    return sink instanceof WebSocketHandler;
+  }
+
+  private HttpHeaders headers(String contentType, HttpHeaders more) {
+    HttpHeaders headers = new DefaultHttpHeaders().add(common).add(more);
+    return contentType.isEmpty() ? headers : headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
   }
 }

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an operator chooses about HTTP/1.1.
+ * What an operator chooses about HTTP.
  *
- * @param origins the origins whose pages may read answers (CORS), or {@code *} among them for all
+ * @param origins the other origins whose pages may use the store (CORS); with {@code *} among them,
+ *     all may, unless {@code hosts} is restricted
  * @param hosts the values of the header {@code Host} that are served, or {@code *} among them for
  *     all; a page on another site cannot then reach the store through a name of its own
  * @param gateway whether the JSON gateway below {@code /v3/} is served

@@ -4,12 +4,10 @@ package io.cairn.apihttp;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.cairn.apigrpc.GatewayServices;
 import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.StoreService;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
@@ -57,25 +55,13 @@ final class InformationEndpoints {
 
   /** The variables that etcd's own code publishes there, and the memory of this process. */
   private void variables(HttpResponder response) {
-    var _ =
-        store
-            .maintenance()
-            .status(Caller.LOCAL)
-            .whenCompleteAsync(
-                (status, failure) -> {
-                  if (status == null) {
-                    response.sendError(
-                        HttpResponseStatus.SERVICE_UNAVAILABLE,
-                        GatewayServices.textOf(failure),
-                        EmptyHttpHeaders.INSTANCE);
-                  } else {
-                    response.send(
-                        HttpResponseStatus.OK,
-                        HttpResponder.JSON + "; charset=utf-8",
-                        JSON.toJson(variables(status)));
-                  }
-                },
-                response.loop());
+    response.when(
+        store.maintenance().status(Caller.LOCAL),
+        status ->
+            response.send(
+                HttpResponseStatus.OK,
+                HttpResponder.JSON + "; charset=utf-8",
+                JSON.toJson(variables(status))));
   }
 
   private static Map<String, Object> variables(MaintenanceService.Status status) {

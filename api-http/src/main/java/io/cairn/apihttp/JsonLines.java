@@ -1,27 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.Descriptors.Descriptor;
+import java.nio.ByteBuffer;
 
 /** Streams of etcd's JSON gateway: one object a line, a result or the error that ends them. */
 final class JsonLines implements StreamFormat {
   static final JsonLines FORMAT = new JsonLines();
 
-  private static final JsonFormat.Printer PRINTER =
-      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-
   private JsonLines() {}
-
-  /** A message as etcd's gateway writes it. */
-  static String json(Message message) {
-    try {
-      return PRINTER.print(message);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the API has no message that JSON cannot hold", e);
-    }
-  }
 
   @Override
   public String contentType() {
@@ -29,17 +16,22 @@ final class JsonLines implements StreamFormat {
   }
 
   @Override
-  public String part(Message message) {
-    return "{\"result\":" + json(message) + "}\n";
+  public MessageText text(Descriptor type, ByteBuffer message) {
+    return new ResponseJson(type, true).of(message, true);
   }
 
   @Override
   public String error(ApiError error) {
-    return "{\"error\":" + error.json() + "}\n";
+    return "{\"error\":" + error.json(true) + "}\n";
   }
 
   @Override
-  public boolean isLast(Message message) {
+  public String refusal(ApiError error) {
+    return error(error);
+  }
+
+  @Override
+  public boolean isLast(ByteBuffer message) {
     return false;
   }
 }

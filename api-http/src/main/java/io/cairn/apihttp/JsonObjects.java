@@ -1,22 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.cairn.spi.store.Bytes;
 import io.netty.buffer.ByteBuf;
-import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Cuts a body into the JSON objects that it holds one behind the other, as they arrive.
+ * Splits a body into the JSON objects that follow each other in it, as they arrive.
  *
- * <p>It only looks for where objects end; whether one is well formed is for its parser to say.
+ * <p>It only finds where objects end; their parser decides whether they are well formed.
  */
 final class JsonObjects {
+  private static final byte[] NONE = {};
+
   private final int bytesMax;
-  private final ByteArrayOutputStream object = new ByteArrayOutputStream();
+
+  /** The incomplete object. A stream keeps no buffer between its objects. */
+  private byte[] buffer = NONE;
+
+  private int size;
   private int depth;
-  private boolean inText;
+  private boolean inString;
   private boolean escaped;
 
   /** Accepts objects of at most {@code bytesMax} bytes. */
@@ -29,49 +34,61 @@ final class JsonObjects {
    *
    * @return false if an object is too large
    */
-  boolean take(ByteBuf part, Consumer<String> objects) {
+  boolean take(ByteBuf part, Consumer<Bytes> objects) {
     while (part.isReadable()) {
-      byte next = part.readByte();
-      if (object.size() == 0 && next <= ' ' && next >= 0) {
-        continue; // White space between objects.
+      if (size == 0 && part.getUnsignedByte(part.readerIndex()) <= ' ') {
+        part.skipBytes(1); // White space between objects.
+        continue;
       }
-      object.write(next);
-      if (object.size() > bytesMax) {
+      int end = part.forEachByte(next -> !ends(next));
+      int count = end < 0 ? part.readableBytes() : end + 1 - part.readerIndex();
+      if (count > bytesMax - size) {
         return false;
       }
-      if (ends(next)) {
+      if (size + count > buffer.length) {
+        buffer = Arrays.copyOf(buffer, Math.clamp(2L * size, size + count, bytesMax));
+      }
+      part.readBytes(buffer, size, count);
+      size += count;
+      if (end >= 0) {
         objects.accept(rest());
       }
     }
     return true;
   }
 
-  /** How much has come of an object that has not ended. */
+  /** The bytes received of the incomplete object. */
   int size() {
-    return object.size();
+    return size;
   }
 
-  /** What has come of an object that has not ended; empty if there is none. */
-  String rest() {
-    String text = object.toString(UTF_8);
-    object.reset();
-    return text;
+  /** The memory that the incomplete object takes. */
+  int capacity() {
+    return buffer.length;
+  }
+
+  /** Removes the incomplete object; empty if there is none. */
+  Bytes rest() {
+    Bytes object = Bytes.of(buffer, 0, size);
+    buffer = NONE;
+    size = 0;
+    return object;
   }
 
   /** Whether the object ends with this byte. */
   private boolean ends(byte next) {
-    if (inText) {
+    if (inString) {
       if (escaped) {
         escaped = false;
       } else if (next == '\\') {
         escaped = true;
       } else if (next == '"') {
-        inText = false;
+        inString = false;
       }
       return false;
     }
     switch (next) {
-      case '"' -> inText = true;
+      case '"' -> inString = true;
       case '{', '[' -> depth++;
       case '}', ']' -> {
         depth--;

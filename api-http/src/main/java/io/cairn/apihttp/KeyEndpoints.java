@@ -11,6 +11,7 @@ import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.apiprotos.etcdserverpb.RequestOp;
 import io.cairn.apiprotos.etcdserverpb.TxnResponse;
 import io.cairn.apiprotos.mvccpb.KeyValue;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -83,7 +84,7 @@ final class KeyEndpoints {
             ? KeyEvents.begin(gateway, query, request, response)
             : read(query.range(), request, response);
       }
-      // The same without the value, which the codec leaves out.
+      // The same without the value, which the responder leaves out.
       case "HEAD" -> read(KeyQuery.ofKey(request, key).range(), request, response);
       case "PUT" -> new KeyWrite(services, key, request, response);
       case "DELETE" -> delete(key, request, response);
@@ -190,10 +191,10 @@ final class KeyEndpoints {
   private <T> Exchange run(
       HttpRequest request, HttpResponder response, Start<T> start, Consumer<T> answer) {
     StoreCalls calls = new StoreCalls(services, request, response);
-    answer(response, start.begin(calls), answer);
+    response.when(start.begin(calls), answer);
     return new Exchange() {
       @Override
-      public void body(io.netty.buffer.ByteBuf part, boolean last) {
+      public void body(ByteBuf part, boolean last) {
         // These requests have none.
       }
 
@@ -212,22 +213,5 @@ final class KeyEndpoints {
   /** Makes a call. */
   private interface Start<T> {
     CompletableFuture<T> begin(StoreCalls calls);
-  }
-
-  /** Answers with a result, or says why there is none. */
-  static <T> void answer(HttpResponder response, CompletableFuture<T> result, Consumer<T> answer) {
-    var _ =
-        result.whenComplete((value, failure) -> {
-          if (failure == null) {
-            answer.accept(value);
-          } else {
-            Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            if (cause instanceof ApiError.Failure refusal) {
-              refusal.error().sendText(response);
-            } else {
-              throw new IllegalStateException("a call ends with an ApiError", failure);
-            }
-          }
-        });
   }
 }

@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import com.google.protobuf.Message;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.WireFormat;
 import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchResponse;
 import io.cairn.apiprotos.mvccpb.Event;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpRequest;
-import java.util.List;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of keys as server-sent events, which browsers and many tools understand.
  *
  * <p>The last event of a revision carries it as its id. A client that comes back names the id that
- * it saw last, and goes on behind that revision. So that it misses nothing, it gets an id also
+ * it saw last, and goes on after that revision. So that it misses nothing, it gets an id also
  * before the first event; and from time to time without any, or its id would be compacted.
  */
 final class KeyEvents implements StreamFormat {
@@ -52,8 +59,33 @@ final class KeyEvents implements StreamFormat {
   }
 
   @Override
-  public String part(Message message) {
-    WatchResponse news = (WatchResponse) message;
+  public MessageText text(Descriptor type, ByteBuffer message) throws IOException {
+    int headBytes = headBytes(message);
+    if (headBytes < message.remaining()) {
+      return new Events(message.slice(headBytes, message.remaining() - headBytes));
+    }
+    String notice = notice(WatchResponse.parseFrom(message));
+    return piece -> {
+      piece.writeCharSequence(notice, UTF_8);
+      return true;
+    };
+  }
+
+  /** The length of the fields before the events, which are the last fields of a message. */
+  private static int headBytes(ByteBuffer message) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(message);
+    int bytes = 0;
+    for (int tag = in.readTag();
+        tag != 0 && WireFormat.getTagFieldNumber(tag) != WatchResponse.EVENTS_FIELD_NUMBER;
+        tag = in.readTag()) {
+      var _ = in.skipField(tag);
+      bytes = in.getTotalBytesRead();
+    }
+    return bytes;
+  }
+
+  /** The text of a message without events. */
+  private String notice(WatchResponse news) {
     if (news.getCanceled()) {
       return news.getCompactRevision() > 0
           ? event(
@@ -62,24 +94,9 @@ final class KeyEvents implements StreamFormat {
           : event("error", news.getCancelReason());
     }
     long current = news.getHeader().getRevision();
-    if (news.getCreated()) {
-      return ": watching since revision " + current + "\n" + (fromNow ? id(current) : "") + "\n";
-    }
-    List<Event> events = news.getEventsList();
-    if (events.isEmpty()) {
-      return id(current) + "\n";
-    }
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < events.size(); i++) {
-      Event event = events.get(i);
-      long revision = event.getKv().getModRevision();
-      if (i + 1 == events.size() || events.get(i + 1).getKv().getModRevision() != revision) {
-        text.append(id(revision));
-      }
-      boolean deletion = event.getType() == Event.EventType.DELETE;
-      text.append(event(deletion ? "delete" : "put", KeyList.json(event.getKv())));
-    }
-    return text.toString();
+    return news.getCreated()
+        ? ": watching since revision " + current + "\n" + (fromNow ? id(current) : "") + "\n"
+        : id(current) + "\n";
   }
 
   @Override
@@ -88,8 +105,13 @@ final class KeyEvents implements StreamFormat {
   }
 
   @Override
-  public boolean isLast(Message message) {
-    return ((WatchResponse) message).getCanceled();
+  public String refusal(ApiError error) {
+    return error.json(false);
+  }
+
+  @Override
+  public boolean isLast(ByteBuffer message) throws IOException {
+    return WatchResponse.parseFrom(message.slice(0, headBytes(message))).getCanceled();
   }
 
   private static String id(long revision) {
@@ -99,5 +121,35 @@ final class KeyEvents implements StreamFormat {
   /** Neither JSON nor the store's texts hold line breaks. */
   private static String event(String name, String data) {
     return "event: " + name + "\ndata: " + data + "\n\n";
+  }
+
+  /** Parses the events of a message one by one, since a revision may have any number of them. */
+  private static final class Events implements MessageText {
+    private final CodedInputStream in;
+    private @Nullable Event next;
+
+    Events(ByteBuffer fields) throws IOException {
+      in = CodedInputStream.newInstance(fields);
+      next = read();
+    }
+
+    @Override
+    public boolean appendTo(ByteBuf piece) throws IOException {
+      while (next != null && piece.readableBytes() < HttpResponder.PIECE_BYTES) {
+        Event event = next;
+        next = read();
+        long revision = event.getKv().getModRevision();
+        if (next == null || next.getKv().getModRevision() != revision) {
+          piece.writeCharSequence(id(revision), UTF_8);
+        }
+        String name = event.getType() == Event.EventType.DELETE ? "delete" : "put";
+        piece.writeCharSequence(event(name, KeyList.json(event.getKv())), UTF_8);
+      }
+      return next == null;
+    }
+
+    private @Nullable Event read() throws IOException {
+      return in.readTag() == 0 ? null : Event.parseFrom(in.readBytes());
+    }
   }
 }

@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 /** Sets a key to the body of a {@code PUT}, for a limited time if the query says {@code ttl}. */
 @OnLane("event loop of the connection")
 final class KeyWrite implements Exchange {
-  private static final int COPIES = 2;
-
   private final StoreCalls calls;
   private final ByteString key;
   private final HttpRequest request;
@@ -31,7 +29,6 @@ final class KeyWrite implements Exchange {
   private final int bytesMax;
   private final BodyMemory memory;
   private ByteString.Output value = ByteString.newOutput();
-  private boolean refused;
 
   KeyWrite(GatewayServices services, ByteString key, HttpRequest request, HttpResponder response) {
     this.calls = new StoreCalls(services, request, response);
@@ -42,38 +39,23 @@ final class KeyWrite implements Exchange {
     KeyConditions.check(request);
     this.bytesMax = services.messageBytesMax();
     this.memory =
-        new BodyMemory(
-            services,
-            request,
-            response,
-            COPIES,
-            bytesMax,
-            () -> refuse(ApiError.TOO_MANY_REQUESTS));
+        new BodyMemory(services, request, response, bytesMax, error -> error.sendText(response));
   }
 
   @Override
   public void body(ByteBuf part, boolean last) {
-    if (refused) {
-      return;
-    }
     if (value.size() + part.readableBytes() > bytesMax) {
-      refuse(ApiError.BODY_TOO_LARGE);
-      return;
+      throw new ApiError.Failure(ApiError.BODY_TOO_LARGE);
     }
     byte[] bytes = new byte[part.readableBytes()];
     part.readBytes(bytes);
     value.write(bytes, 0, bytes.length);
     if (last) {
       memory.complete();
-      KeyEndpoints.answer(response, write(), this::answer);
-    } else if (!memory.grow(value.size())) {
-      refuse(ApiError.TOO_MANY_REQUESTS);
+      response.when(write(), this::answer);
+    } else {
+      memory.grow(value.size(), value.size() + value.size() / 2L); // The buffer grows by halves.
     }
-  }
-
-  private void refuse(ApiError error) {
-    refused = true;
-    error.sendText(response);
   }
 
   private CompletableFuture<TxnResponse> write() {

@@ -2,22 +2,22 @@
 package io.cairn.apihttp;
 
 import static io.cairn.spi.environment.EventLog.field;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.cairn.apigrpc.GatewayServices;
-import io.cairn.apiprotos.etcdserverpb.AuthUserListRequest;
-import io.cairn.apiprotos.etcdserverpb.AuthUserListResponse;
 import io.cairn.spi.environment.AdjustableLog;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
+import io.cairn.spi.store.Caller;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -51,53 +51,24 @@ final class LogLevelEndpoint {
           new DefaultHttpHeaders().set("Allow", "PUT"));
       return Exchange.IGNORES_BODY;
     }
-    StoreCalls calls = new StoreCalls(services, request, response);
-    StringBuilder body = new StringBuilder();
-    return new Exchange() {
-      private boolean refused;
-
-      @Override
-      public void body(ByteBuf part, boolean last) {
-        if (refused) {
-          return;
-        }
-        body.append(part.toString(StandardCharsets.UTF_8));
-        if (body.length() > BODY_BYTES_MAX) {
-          refused = true;
-          ApiError.malformed("Invalid json body").sendText(response);
-        } else if (last) {
-          change(adjustable, body.toString(), calls, response);
-        }
+    ByteBuf body = Unpooled.buffer(0);
+    return (part, last) -> {
+      if (body.readableBytes() + part.readableBytes() > BODY_BYTES_MAX) {
+        throw new ApiError.Failure(ApiError.malformed("Invalid json body"));
       }
-
-      @Override
-      public void completed() {
-        calls.complete();
-      }
-
-      @Override
-      public void cancelled() {
-        calls.cancel();
+      body.writeBytes(part);
+      if (last) {
+        change(adjustable, parse(body.toString(UTF_8)), request, response);
       }
     };
   }
 
   private void change(
-      AdjustableLog adjustable, String body, StoreCalls calls, HttpResponder response) {
-    Level level;
-    try {
-      level = parse(body);
-    } catch (ApiError.Failure refusal) {
-      refusal.error().sendText(response);
-      return;
-    }
-    // This call is for administrators only and changes nothing; it fails for all other callers.
-    KeyEndpoints.answer(
-        response,
-        calls.call(
-            "etcdserverpb.Auth/UserList",
-            AuthUserListRequest.getDefaultInstance(),
-            AuthUserListResponse.getDefaultInstance()),
+      AdjustableLog adjustable, Level level, HttpRequest request, HttpResponder response) {
+    Caller caller =
+        GatewayServices.callerOf(GatewayHeaders.metadataOf(request), response.attributes());
+    response.when(
+        services.store().auth().authorizeSetting(caller, "log-level", level.name()),
         _ -> {
           adjustable.setLevel(level);
           log.log(level, "changed the level of the log", field("level", level.name()));

@@ -4,7 +4,6 @@ package io.cairn.apihttp;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
-import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
@@ -12,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns long responses into JSON on a lane of their own: with many small keys that takes so long
- * that other clients of the event loop would notice.
+ * Turns long pages of {@code /kv} into JSON on a lane of their own: with many small keys that takes
+ * so long that other clients of the event loop would notice.
  */
 @ThreadSafe
 final class LongTexts {
@@ -34,22 +33,14 @@ final class LongTexts {
    *
    * @param bytes the size of the message of which {@code json} makes the text
    */
-  void send(long bytes, CallOutput response, HttpHeaders more, Supplier<String> json) {
+  void send(long bytes, HttpResponder response, HttpHeaders more, Supplier<String> json) {
     if (bytes < LONG_BYTES) {
       response.send(HttpResponseStatus.OK, HttpResponder.JSON, json.get(), more);
       return;
     }
-    var _ =
-        CompletableFuture.supplyAsync(json, lane()::execute)
-            .whenCompleteAsync(
-                (text, failure) -> {
-                  if (failure == null) {
-                    response.send(HttpResponseStatus.OK, HttpResponder.JSON, text, more);
-                  } else {
-                    new ApiError(Status.Code.INTERNAL, failure.toString()).send(response);
-                  }
-                },
-                response.loop());
+    response.when(
+        CompletableFuture.supplyAsync(json, lane()::execute),
+        text -> response.send(HttpResponseStatus.OK, HttpResponder.JSON, text, more));
   }
 
   private synchronized Lane lane() {

@@ -3,19 +3,15 @@ package io.cairn.apihttp;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import io.cairn.apigrpc.GatewayServices;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Member;
 import io.cairn.spi.store.StoreService;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The information that etcd's port for members gives to every client over HTTP/1.1. */
@@ -39,9 +35,8 @@ final class MemberEndpoints {
   }
 
   private void members(HttpResponder response) {
-    answer(
+    response.when(
         store.cluster().list(Caller.LOCAL, false),
-        response,
         members ->
             response.send(
                 HttpResponseStatus.OK,
@@ -68,9 +63,8 @@ final class MemberEndpoints {
   }
 
   private void downgrade(HttpResponder response) {
-    answer(
+    response.when(
         store.maintenance().status(Caller.LOCAL),
-        response,
         status ->
             response.send(
                 HttpResponseStatus.OK,
@@ -83,22 +77,5 @@ final class MemberEndpoints {
     health.put("OK", true);
     health.put("Now", Instant.now().toString());
     response.send(HttpResponseStatus.OK, HttpResponder.JSON, JSON.toJson(health) + "\n");
-  }
-
-  private static <T> void answer(
-      CompletionStage<T> result, HttpResponder response, Consumer<T> send) {
-    var _ =
-        result.whenCompleteAsync(
-            (value, failure) -> {
-              if (failure == null) {
-                send.accept(value);
-              } else {
-                response.sendError(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    GatewayServices.textOf(failure),
-                    EmptyHttpHeaders.INSTANCE);
-              }
-            },
-            response.loop());
   }
 }

@@ -18,27 +18,32 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** The page {@code /metrics}. Values are collected on a lane, since engines may have to read. */
 @ThreadSafe
-final class MetricsEndpoint implements Endpoint, MetricSource {
+final class MetricsEndpoint implements MetricSource {
   private static final HttpHeaders GZIP =
       new DefaultHttpHeaders().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
+
+  private static final String HAS_LEADER = "etcd_server_has_leader";
+
+  /** Each scrape holds a page of memory, and clients that disconnect do not wait for theirs. */
+  static final int SCRAPES_MAX = 64;
 
   private final MetricRegistry registry;
   private final Scheduler scheduler;
   private final EventLog log;
   private final HealthMetrics health = new HealthMetrics();
   private final LongAdder answered = new LongAdder();
-  private final LongAdder running = new LongAdder();
+  private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
 
   /** Created on first use; guarded by this. */
   private @Nullable Lane lane;
@@ -64,40 +69,34 @@ final class MetricsEndpoint implements Endpoint, MetricSource {
         .add(answered.sum(), "code", "200");
     sink.gauge(
             "promhttp_metric_handler_requests_in_flight", "Current number of scrapes being served.")
-        .add(running.sum());
+        .add(SCRAPES_MAX - scrapes.availablePermits());
   }
 
-  @Nullable Endpoint endpoint(QueryStringDecoder uri) {
-    return uri.rawPath().equals("/metrics") ? this : null;
-  }
-
-  @Override
-  public Exchange begin(HttpRequest request, HttpResponder response) {
+  /**
+   * Serves one scrape.
+   *
+   * @param isStarting whether the member does not serve clients yet
+   */
+  Exchange begin(HttpRequest request, HttpResponder response, boolean isStarting) {
     boolean gzip =
         request
             .headers()
             .containsValue(HttpHeaderNames.ACCEPT_ENCODING, HttpHeaderValues.GZIP, true);
-    running.increment();
-    lane()
-        .execute(() -> {
-          byte[] text = collect().getBytes(UTF_8);
-          byte[] body = gzip ? compressed(text) : text;
-          running.decrement();
-          answered.increment();
-          answer(response, body, gzip ? GZIP : EmptyHttpHeaders.INSTANCE);
-        });
+    if (!scrapes.tryAcquire()) {
+      throw new ApiError.Failure(ApiError.TOO_MANY_REQUESTS);
+    }
+    HttpHeaders more = gzip ? GZIP : EmptyHttpHeaders.INSTANCE;
+    response.when(
+        CompletableFuture.supplyAsync(() -> page(isStarting, gzip), lane()::execute)
+            .whenComplete((_, _) -> scrapes.release()),
+        body -> response.send(HttpResponseStatus.OK, PrometheusText.CONTENT_TYPE, body, more));
     return Exchange.IGNORES_BODY;
   }
 
-  private static void answer(HttpResponder response, byte[] body, HttpHeaders more) {
-    try {
-      response
-          .loop()
-          .execute(
-              () -> response.send(HttpResponseStatus.OK, PrometheusText.CONTENT_TYPE, body, more));
-    } catch (RejectedExecutionException stopped) {
-      // The server stops, and has closed the connection. A lane must not fail for that.
-    }
+  private byte[] page(boolean isStarting, boolean gzip) {
+    byte[] text = collect(isStarting).getBytes(UTF_8);
+    answered.increment();
+    return gzip ? compressed(text) : text;
   }
 
   private synchronized Lane lane() {
@@ -109,7 +108,7 @@ final class MetricsEndpoint implements Endpoint, MetricSource {
     return created;
   }
 
-  private String collect() {
+  private String collect(boolean isStarting) {
     PrometheusText text = new PrometheusText();
     registry.collect(
         text,
@@ -118,6 +117,10 @@ final class MetricsEndpoint implements Endpoint, MetricSource {
                 "a part of the server could not be measured",
                 field("part", source.getClass().getName()),
                 field("error", failure.toString())));
+    // The kernel publishes it after recovery, and the alert for a missing leader needs it before.
+    if (isStarting && !text.has(HAS_LEADER)) {
+      text.gauge(HAS_LEADER, "Whether or not a leader exists. 1 is existence, 0 is not.").add(0);
+    }
     return text.toString();
   }
 

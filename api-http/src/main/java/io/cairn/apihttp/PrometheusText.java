@@ -51,6 +51,11 @@ final class PrometheusText implements MetricSink {
     addLine(lines, name, "_count", "", number((double) count));
   }
 
+  /** Whether a source has reported the metric. */
+  boolean has(String name) {
+    return metrics.containsKey(name);
+  }
+
   private Values values(String name, String help, String type) {
     StringBuilder lines = metric(name, help, type);
     return (value, labels) -> addLine(lines, name, "", labelText(labels), number(value));

@@ -7,6 +7,7 @@ import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.ResponseClient;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -28,10 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class StoreCalls {
+  /** A response is in memory several times here: encoded, parsed, and as text. */
+  private static final int RESPONSE_BYTES_MAX = 8 << 20;
+
   private final GatewayServices services;
+  private final MemoryCharge requestCharge;
   private final Metadata metadata;
   private final Attributes attributes;
-  private final CallOutput response;
+  private final HttpResponder response;
   private final Set<Call<?>> running = new LinkedHashSet<>();
 
   /** Calls whose results may still be in memory, as a part of the response. */
@@ -39,19 +44,17 @@ final class StoreCalls {
 
   private boolean completed;
 
-  StoreCalls(GatewayServices services, HttpRequest request, CallOutput response) {
+  StoreCalls(GatewayServices services, HttpRequest request, HttpResponder response) {
     this.services = services;
     this.response = response;
+    this.requestCharge = response.newCharge();
     this.metadata = GatewayHeaders.metadataOf(request);
-    this.attributes = GatewayHeaders.attributesOf(request);
+    this.attributes = response.attributes();
   }
 
-  /**
-   * As for the gateway, because here, too, a response is held several times; but every value that
-   * can be put can be read.
-   */
+  /** Every value that can be put can also be read. */
   private int responseBytesMax() {
-    return Math.max(GatewayCall.RESPONSE_BYTES_MAX, services.messageBytesMax());
+    return Math.max(RESPONSE_BYTES_MAX, services.messageBytesMax());
   }
 
   /**
@@ -62,9 +65,13 @@ final class StoreCalls {
    * @return the response, or an {@link ApiError.Failure}; completed on the event loop
    */
   <T extends Message> CompletableFuture<T> call(String method, Message request, T response) {
-    ServerMethodDefinition<Bytes, Reply> definition = services.method(method);
+    ServerMethodDefinition<Bytes, Reply> definition = services.methodWithWholeResponse(method);
     if (definition == null) {
       throw new IllegalArgumentException("no method '" + method + "'");
+    }
+    // A lease is revoked after its request may have ended, and then nothing would free the charge.
+    if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
+      return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
     }
     Call<T> call = new Call<>(definition, response);
     running.add(call);
@@ -134,7 +141,7 @@ final class StoreCalls {
         T parsed = (T) prototype.getParserForType().parseFrom(message.toByteArray());
         answer = parsed;
       } catch (InvalidProtocolBufferException e) {
-        throw new IllegalStateException("an answer is no message", e);
+        throw new IllegalStateException("the store sent a malformed response", e);
       }
     }
 

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import com.google.protobuf.Message;
+import com.google.protobuf.Descriptors.Descriptor;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 
-/** How the messages of a streaming call are written into one response. */
+/** The form in which the messages of a streaming call are written into one response. */
 interface StreamFormat {
   /** The type of the response. */
   String contentType();
 
-  /** A message as a part of the response; empty if it says nothing to this client. */
-  String part(Message message);
+  /** The text of an encoded message of {@code type}. */
+  MessageText text(Descriptor type, ByteBuffer message) throws IOException;
 
-  /** An error that ends a stream which has begun. */
+  /** The text of an error that ends the stream. */
   String error(ApiError error);
 
-  /** Whether nothing can follow {@code message}, though the call itself goes on. */
-  boolean isLast(Message message);
+  /** The body, in JSON, of a response that has an error before its first message. */
+  String refusal(ApiError error);
+
+  /** Whether nothing can follow {@code message}, although the call itself goes on. */
+  boolean isLast(ByteBuffer message) throws IOException;
 }

@@ -58,7 +58,7 @@ final class JsonFuzzTarget {
     List<String> objects = new ArrayList<>();
     for (int at = 0; at < input.length; at += pieceBytes) {
       ByteBuf piece = Unpooled.wrappedBuffer(input, at, Math.min(pieceBytes, input.length - at));
-      if (!splitter.take(piece, objects::add)) {
+      if (!splitter.take(piece, object -> objects.add(new String(object.toByteArray(), UTF_8)))) {
         return new Split(objects, true);
       }
       assertThat(splitter.size()).isLessThanOrEqualTo(OBJECT_BYTES_MAX);

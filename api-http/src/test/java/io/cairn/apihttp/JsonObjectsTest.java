@@ -4,6 +4,7 @@ package io.cairn.apihttp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.spi.store.Bytes;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,19 +14,23 @@ final class JsonObjectsTest {
   private final List<String> found = new ArrayList<>();
   private final JsonObjects objects = new JsonObjects(40);
 
+  private void add(Bytes object) {
+    found.add(new String(object.toByteArray(), UTF_8));
+  }
+
   private boolean take(String part) {
-    return objects.take(Unpooled.wrappedBuffer(part.getBytes(UTF_8)), found::add);
+    return objects.take(Unpooled.wrappedBuffer(part.getBytes(UTF_8)), this::add);
   }
 
   @Test
   void objectsAreCutWhereverTheBodyIsCut() {
     String body = " {\"a\":\"}\\\"{\"}\n{\"b\":[{},{\"ü\":1}]} {}";
     for (byte next : body.getBytes(UTF_8)) {
-      assertThat(objects.take(Unpooled.wrappedBuffer(new byte[] {next}), found::add)).isTrue();
+      assertThat(objects.take(Unpooled.wrappedBuffer(new byte[] {next}), this::add)).isTrue();
     }
 
     assertThat(found).containsExactly("{\"a\":\"}\\\"{\"}", "{\"b\":[{},{\"ü\":1}]}", "{}");
-    assertThat(objects.rest()).isEmpty();
+    assertThat(objects.capacity()).isZero();
   }
 
   @Test
@@ -33,7 +38,7 @@ final class JsonObjectsTest {
     assertThat(take("{} {\"a\":")).isTrue();
 
     assertThat(found).containsExactly("{}");
-    assertThat(objects.rest()).isEqualTo("{\"a\":");
+    assertThat(objects.rest()).isEqualTo(Bytes.utf8("{\"a\":"));
   }
 
   @Test

@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.apigrpc.GrpcSettings;
 import io.cairn.apigrpc.GrpcTransport;
+import io.cairn.apigrpc.wire.Replies;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.KvService;
+import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.PutResult;
 import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnResult;
 import io.cairn.spi.store.WatchStream;
@@ -28,10 +34,14 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,9 +59,16 @@ final class LargeMessagesTest {
   private final List<Socket> clients = new ArrayList<>();
   private final EventLog log = stub(EventLog.class);
   private final List<GrpcTransport> transports = new ArrayList<>();
+  private ClientMemory memory = new ClientMemory(1024, System::nanoTime, log);
   private InetSocketAddress address = new InetSocketAddress(0);
 
   private void start(long budgetBytes, long stalledMillis) throws IOException {
+    start(budgetBytes, stalledMillis, stub(StoreService.class), 256 << 20);
+  }
+
+  private void start(long budgetBytes, long stalledMillis, StoreService store, long clientBytes)
+      throws IOException {
+    memory = new ClientMemory(clientBytes, System::nanoTime, log);
     HttpApi http = new HttpApi(log, Optional.empty(), new MetricRegistry(), stub(Scheduler.class));
     GrpcTransport transport =
         new GrpcTransport(
@@ -59,13 +76,11 @@ final class LargeMessagesTest {
             Optional.of(new GrpcSettings(1, HUGE, budgetBytes, stalledMillis)),
             Optional.of(http),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            Optional.of(memory));
     transports.add(transport);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    address =
-        transport
-            .start(stub(StoreService.class), List.of(any), TransportOptions.DEFAULT)
-            .getFirst();
+    address = transport.start(store, List.of(any), TransportOptions.DEFAULT).getFirst();
   }
 
   @AfterEach
@@ -96,7 +111,7 @@ final class LargeMessagesTest {
       return CompletableFuture.completedFuture(
           new TxnResult(HEADER, true, List.of(new PutResult(HEADER, null))));
     }
-    if (method.getName().equals("range")) {
+    if (method.getName().startsWith("range")) {
       KeyValue huge = new KeyValue(Bytes.utf8("a"), 2, 2, 1, Bytes.utf8("x".repeat(HUGE)), 0);
       return CompletableFuture.completedFuture(
           new RangeResult(HEADER, List.of(KeyValueFormat.encode(huge)), false, 1));
@@ -186,6 +201,117 @@ final class LargeMessagesTest {
 
     assertThat(read.getInputStream().readAllBytes()).hasSizeGreaterThan(HUGE);
     assertThat(received(unread)).isLessThan(HUGE);
+  }
+
+  /** A range of parts of one key-value each, of which the last may fail. */
+  private static final class Parts implements LongRangeResult {
+    static final int COUNT = 24;
+
+    final AtomicInteger read = new AtomicInteger();
+    final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final boolean fails;
+    private final List<Bytes> part =
+        List.of(
+            KeyValueFormat.encode(
+                new KeyValue(Bytes.utf8("a"), 2, 2, 1, Bytes.of(new byte[999_999]), 0)));
+
+    Parts(boolean fails) {
+      this.fails = fails;
+    }
+
+    StoreService store() {
+      KvService kv =
+          (KvService)
+              Proxy.newProxyInstance(
+                  KvService.class.getClassLoader(),
+                  new Class<?>[] {KvService.class},
+                  (_, method, arguments) ->
+                      method.getName().equals("rangeOfAnyLength")
+                          ? CompletableFuture.completedFuture(this)
+                          : answer(method, arguments));
+      return (StoreService)
+          Proxy.newProxyInstance(
+              StoreService.class.getClassLoader(),
+              new Class<?>[] {StoreService.class},
+              (_, method, arguments) ->
+                  method.getName().equals("kv") ? kv : answer(method, arguments));
+    }
+
+    @Override
+    public ResponseHeader header() {
+      return HEADER;
+    }
+
+    @Override
+    public boolean more() {
+      return false;
+    }
+
+    @Override
+    public long count() {
+      return COUNT;
+    }
+
+    @Override
+    public long fieldBytes() {
+      return COUNT * Replies.rangeFields(part).size();
+    }
+
+    @Override
+    public CompletionStage<List<Bytes>> next() {
+      return read.incrementAndGet() == COUNT && fails
+          ? CompletableFuture.failedStage(new StoreException(new Reason.Stopped()))
+          : CompletableFuture.completedStage(part);
+    }
+
+    @Override
+    public void close() {
+      closed.complete(null);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rangeBeyondAllMemoryIsReadAsTheClientTakesIt(boolean fails) throws Exception {
+    Parts range = new Parts(fails);
+    start(1_000_000, 60_000, range.store(), 4 << 20);
+    Socket client = begin("POST /v3/kv/range HTTP/1.1\r\nConnection: close", "");
+    assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+    assertLargeValueIsTaken();
+    assertThat(range.read).hasValueLessThan(Parts.COUNT / 2);
+
+    client.getInputStream().skipNBytes((Parts.COUNT - 3) * 1_333_333L);
+    String end = new String(client.getInputStream().readAllBytes(), ISO_8859_1);
+
+    assertThat(end.endsWith("],\"count\":\"24\"}\r\n0\r\n\r\n")).isEqualTo(!fails);
+    assertThat(end.endsWith("\r\n0\r\n\r\n")).isEqualTo(!fails);
+    assertThat(range.closed).succeedsWithin(Duration.ofSeconds(60));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT /kv/a", "POST /v3/kv/put"})
+  void smallBodiesThatNeverEndAreBoundedTogether(String request) throws Exception {
+    start(1_000_000, 60_000, stub(StoreService.class), 2 << 20);
+    CompletableFuture<Void> refused = new CompletableFuture<>();
+
+    for (int i = 0; i < 60; i++) {
+      Socket client =
+          begin(request + " HTTP/1.1\r\nContent-Length: 64000", "{" + " ".repeat(60_000));
+      Thread.ofVirtual()
+          .start(() -> {
+            try {
+              var _ = client.getInputStream().read();
+              refused.complete(null);
+            } catch (SocketTimeoutException e) {
+              refused.completeExceptionally(e);
+            } catch (IOException evicted) {
+              refused.complete(null);
+            }
+          });
+    }
+
+    assertThat(refused).succeedsWithin(Duration.ofSeconds(60));
+    assertThat(memory.usedBytes()).isLessThan(3 << 20);
   }
 
   /** The bytes that come until the connection ends. */

@@ -1,39 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.Scheduler.Cancellable;
 import io.cairn.spi.metrics.MetricRegistry;
-import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.util.concurrent.DefaultEventExecutor;
-import java.util.concurrent.TimeUnit;
+import io.cairn.spi.metrics.MetricSource;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class MetricsEndpointTest {
-  private static final EventLog SILENT =
-      new EventLog() {
-        @Override
-        public boolean writes(Level level) {
-          return false;
-        }
+  private static final String SCRAPE = "GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n";
 
-        @Override
-        public void log(Level level, String message, Field... fields) {
-          // ignored
-        }
-      };
+  private final MetricRegistry registry = new MetricRegistry();
+  private final List<Runnable> collections = new ArrayList<>();
+  private final MetricsEndpoint metrics =
+      new MetricsEndpoint(registry, new HeldLane(), new RecordingLog());
 
-  /** Runs every task at once. */
-  private static final class NoThreads implements Scheduler, Lane {
+  /** Leaves its tasks to the test. */
+  private final class HeldLane implements Scheduler, Lane {
     @Override
     public Lane lane(String name) {
       return this;
@@ -51,30 +39,45 @@ final class MetricsEndpointTest {
 
     @Override
     public void execute(Runnable task) {
-      task.run();
+      collections.add(task);
     }
   }
 
-  /** A lane that fails ends the process, and the server may be about to stop. */
+  private EmbeddedConnection scrapeWhileStarting() {
+    EmbeddedConnection connection =
+        new EmbeddedConnection((request, response) -> metrics.begin(request, response, true));
+    connection.send(SCRAPE);
+    return connection;
+  }
+
+  private String page() {
+    try (EmbeddedConnection connection = scrapeWhileStarting()) {
+      collections.removeFirst().run();
+      return connection.received();
+    }
+  }
+
   @Test
-  @SuppressWarnings("deprecation") // A loop that can be stopped without its channel.
-  void collectionThatOutlivesItsConnectionHarmsNoLane() {
-    DefaultEventExecutor loop = new DefaultEventExecutor();
-    EmbeddedChannel channel = new EmbeddedChannel();
-    channel.pipeline().addLast(loop, new ChannelDuplexHandler());
-    HttpResponder response =
-        new HttpResponder(
-            channel.pipeline().lastContext(),
-            EmptyHttpHeaders.INSTANCE,
-            HttpVersion.HTTP_1_1,
-            true,
-            new OutputLimiter(1, () -> 0),
-            () -> {});
-    HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/metrics");
-    MetricsEndpoint metrics = new MetricsEndpoint(new MetricRegistry(), new NoThreads(), SILENT);
+  void memberHasNoLeaderUntilItsKernelSaysOtherwise() {
+    assertThat(page()).contains("\netcd_server_has_leader 0\n");
 
-    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    registry.add((MetricSource) sink -> sink.gauge("etcd_server_has_leader", "").add(1));
 
-    assertThatCode(() -> metrics.begin(request, response)).doesNotThrowAnyException();
+    assertThat(page()).contains("_has_leader 1\n").doesNotContain("_has_leader 0");
+  }
+
+  @Test
+  void scrapesOfClientsThatHaveGoneCannotPileUp() {
+    for (int i = 0; i < MetricsEndpoint.SCRAPES_MAX; i++) {
+      scrapeWhileStarting().close();
+    }
+    try (EmbeddedConnection refused = scrapeWhileStarting()) {
+      assertThat(refused.received()).startsWith("HTTP/1.1 429 ");
+    }
+
+    collections.forEach(Runnable::run);
+    collections.clear();
+
+    assertThat(page()).startsWith("HTTP/1.1 200 ");
   }
 }

@@ -28,6 +28,8 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the store to clients. */
 final class ClientService {
@@ -38,6 +40,12 @@ final class ClientService {
   private final ServerMetrics metrics;
   private final Map<String, Provider<Transport>> transports;
   private final ServedAccess access;
+
+  /** Null until {@link #listen}. */
+  private @Nullable Transport transport;
+
+  private int connectionsMax;
+  private List<InetSocketAddress> bound = List.of();
 
   @Inject
   ClientService(
@@ -58,7 +66,7 @@ final class ClientService {
   }
 
   /**
-   * Fails if a file that clients' connections need cannot be used. {@link #start} would find that
+   * Fails if a file that clients' connections need cannot be used. {@link #serve} would find that
    * too, but only after a new member has made its data directory and waited for the others.
    */
   void checkFiles(TlsProvider tls) throws StartException {
@@ -80,26 +88,45 @@ final class ClientService {
   }
 
   /**
-   * Listens where clients are expected, and adds to {@code started} what has to be stopped.
-   *
-   * @return the addresses bound
+   * Binds the addresses of clients, if the transport can serve probes and metrics without a store.
+   * Adds to {@code started} what has to be stopped.
    */
-  List<InetSocketAddress> start(StoreService store, int connectionsMax, StartedParts started)
-      throws StartException {
+  void listen(int connectionsMax, StartedParts started) throws StartException {
     Provider<Transport> provider = transports.get(GrpcTransport.NAME);
     if (provider == null) {
       throw new IllegalStateException("this distribution has no transport 'grpc'");
     }
-    Transport transport = provider.get();
+    this.connectionsMax = connectionsMax;
+    this.transport = provider.get();
+    metrics.add(transport);
+    if (transport instanceof GrpcTransport grpc) {
+      try {
+        bound = grpc.listen(config.listen().clientAddresses(), options());
+      } catch (IOException e) {
+        throw StartException.cannotListen("--listen-client-urls", e);
+      }
+      started.add("client listeners", grpc::stop);
+    }
+  }
+
+  /**
+   * Serves {@code store} after {@link #listen}, and adds to {@code started} what has to be stopped.
+   *
+   * @return the addresses bound
+   */
+  List<InetSocketAddress> serve(StoreService store, StartedParts started) throws StartException {
+    Transport transport = Objects.requireNonNull(this.transport);
     StoreService served = served(store, started);
-    List<InetSocketAddress> bound;
-    try {
-      bound = listen(transport, served, connectionsMax);
-    } catch (IOException e) {
-      throw StartException.cannotListen("--listen-client-urls", e);
+    if (transport instanceof GrpcTransport grpc) {
+      grpc.serve(served);
+    } else {
+      try {
+        bound = start(transport, served);
+      } catch (IOException e) {
+        throw StartException.cannotListen("--listen-client-urls", e);
+      }
     }
     started.add("client connections", transport::stop);
-    metrics.add(transport);
     metrics.publish();
     started.add("metrics", metrics::close);
     started.add(
@@ -147,9 +174,13 @@ final class ClientService {
         audit.file(), new RotatingFile.Policy(audit.bytesMax(), 0, audit.filesMax(), false, false));
   }
 
-  private List<InetSocketAddress> listen(
-      Transport transport, StoreService store, int connectionsMax) throws IOException {
-    TransportOptions options = config.listen().transport().withConnectionsMax(connectionsMax);
+  private TransportOptions options() {
+    return config.listen().transport().withConnectionsMax(connectionsMax);
+  }
+
+  private List<InetSocketAddress> start(Transport transport, StoreService store)
+      throws IOException {
+    TransportOptions options = options();
     List<ListenAddress> addresses = config.listen().clientAddresses();
     if (transport instanceof SecureTransport secure) {
       return secure.startSecured(store, addresses, options);

@@ -9,7 +9,7 @@ import io.cairn.apihttp.HttpSettings;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.networkgrpc.PeerPages;
 
-/** HTTP/1.1 beside gRPC, as the configuration wants it. */
+/** HTTP alongside gRPC, as the configuration wants it. */
 @Module(includes = HttpApiModule.class)
 public interface HttpModule {
   /** Some pages are on the port for members, too. */

@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member from start to stop.
  *
- * <p>Start goes from the inside out: peer addresses, directory, engine, recovery, consensus, other
- * members, clients. What has been started is stopped in the opposite order, also when a later step
- * fails; a leader hands over before it leaves its clients.
+ * <p>A start first binds all addresses, so that probes and metrics respond. It then goes from the
+ * inside out: directory, engine, recovery, consensus, other members, clients. What has been started
+ * is stopped in the opposite order, also when a later step fails; a leader hands over before it
+ * leaves its clients.
  */
 public final class Server {
   /** Lanes, event loops and those of native engines; some of them start late. */
@@ -186,6 +187,7 @@ public final class Server {
       throw StartException.cannotListen("--listen-peer-urls", e);
     }
     clients.checkFiles(tls);
+    clients.listen(descriptors.clients(), started);
     try {
       home.open(
           new Founding(
@@ -252,7 +254,7 @@ public final class Server {
     if (config.cluster().comparesAtStart() && self.boot() > 1) {
       requireEqualData(kernel, self);
     }
-    List<InetSocketAddress> bound = clients.start(kernel, descriptors.clients(), started);
+    List<InetSocketAddress> bound = clients.serve(kernel, started);
     started.add("leadership", () -> handOver(kernel));
     return bound;
   }

@@ -86,7 +86,7 @@ final class FrameWriter {
     return frame(Frames.DATA, 0, stream, length);
   }
 
-  /** An empty frame of data that ends a request. */
+  /** An empty frame of data that ends a request or a response. */
   void end(int stream) {
     var _ = frame(Frames.DATA, Frames.END_STREAM, stream, 0);
   }

@@ -169,7 +169,7 @@ public final class Http2Stream {
     scheduler.add(this);
   }
 
-  /** Ends the response with {@code last}, behind all data. */
+  /** Ends the response with {@code last} after all data; without trailers, if it is empty. */
   public void writeTrailers(HeaderBlock last) {
     if (isEnding()) {
       return;
@@ -304,7 +304,11 @@ public final class Http2Stream {
   }
 
   private void finish(HeaderBlock last) {
-    writer.headers(id, last, true);
+    if (last.bytes.length == 0) {
+      writer.end(id);
+    } else {
+      writer.headers(id, last, true);
+    }
     if (!isInputEnded) {
       writer.reset(id, ErrorCode.NO_ERROR); // The rest of the request is not needed (8.1).
     }

@@ -115,9 +115,12 @@ record SslContextFactory(
       engine.setSSLParameters(parameters);
     } else {
       engine.setNeedClientAuth(port.demandsCertificates());
+      // The peer port serves its pages over HTTP/1.1 only, and members offer nothing but h2.
+      List<String> preferred =
+          role == Role.CLIENT_LISTENER ? List.of(HTTP2, HTTP1) : List.of(HTTP1, HTTP2);
       // An empty result continues without a protocol; the JDK's default would refuse such clients.
       engine.setHandshakeApplicationProtocolSelector(
-          (_, offered) -> offered.contains(HTTP1) ? HTTP1 : offered.contains(HTTP2) ? HTTP2 : "");
+          (_, offered) -> preferred.stream().filter(offered::contains).findFirst().orElse(""));
     }
     return engine;
   }

@@ -199,7 +199,8 @@ export async function metrics({member = '', signal} = {}) {
 export async function* stream(path, body, signal) {
   const response = await request(`/v3/${path}`, body, signal);
   if (!response.ok) {
-    throw new StoreError(parsed(await connected(response.text()), response));
+    const refusal = parsed(await connected(response.text()), response);
+    throw new StoreError(refusal.error ?? refusal);
   }
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';

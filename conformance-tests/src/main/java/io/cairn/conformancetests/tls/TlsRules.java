@@ -27,10 +27,10 @@ final class TlsRules {
                       "one engine is used for several connections, or a listener gets"
                           + " one in client mode"),
               Rule.must(
-                      K3, "clients get http/1.1 if they offer it, otherwise h2 if they offer that")
-                  .withMistake(
-                      "protocols are chosen in the order of the client, or clients"
-                          + " without ALPN are refused"),
+                      K3,
+                      "clients get h2 or http/1.1 if they offer it, and are accepted if they do"
+                          + " not")
+                  .withMistake("clients with other protocols, or without ALPN, are refused"),
               Rule.must(K4, "a handshake succeeds only if the remote certificate is trusted")
                   .withMistake(
                       "the engine does not check the host"

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param cluster how it finds itself in a cluster
  * @param limits what it allows
  * @param log where and what it logs
- * @param http what is served over HTTP/1.1
+ * @param http what is served over HTTP
  * @param syncs whether files are synced at all; only tests switch that off
  * @param login how users log in
  * @param tracing where traces of requests are sent, if they are to be made
@@ -57,7 +57,7 @@ public record ServerConfig(
   /** The output that stands for the journal of systemd. */
   public static final String JOURNAL = "systemd/journal";
 
-  /** A configuration that serves HTTP/1.1 and logs users in as etcd does without options. */
+  /** A configuration that serves HTTP and logs users in as etcd does without options. */
   public ServerConfig(
       String name,
       Path dataDir,
@@ -119,7 +119,7 @@ public record ServerConfig(
       TlsOptions tls) {}
 
   /**
-   * What is served over HTTP/1.1.
+   * What is served over HTTP.
    *
    * @param origins the origins whose pages may read answers, or {@code *}
    * @param hosts the host names under which clients may ask, or {@code *}

@@ -3,6 +3,7 @@ package io.cairn.endtoend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -118,5 +119,70 @@ final class BadRequestsTest {
       assertThat(server.raw(wire.request())).as(shown).startsWith(wire.response());
     }
     assertThat(server.get("/health").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void transactionOfCountlessOperationsIsRefused() throws Exception {
+    String tooLong = "{\"success\":[" + "{},".repeat(1_300_000) + "{}]}";
+    String tooMany = "{\"success\":[" + "{},".repeat(600_000) + "{}]}";
+
+    assertThat(server.post("/v3/kv/txn", tooLong).statusCode()).isEqualTo(429);
+    assertThat(server.post("/v3/kv/txn", tooMany).body()).contains("too many operations");
+  }
+
+  @Test
+  void deeplyNestedTransactionIsAnswered() throws Exception {
+    for (int depth : List.of(49, 60, 500)) {
+      String nested = "{\"success\":[{\"request_txn\":".repeat(depth) + "{}" + "}]}".repeat(depth);
+
+      String response = server.post("/v3/kv/txn", nested).body();
+
+      if (depth == 49) {
+        assertThat(response.split("response_txn", -1)).hasSize(50);
+      } else {
+        assertThat(response).containsAnyOf("{\"code\":", "response_txn");
+      }
+    }
+  }
+
+  @Test
+  void requestWhoseDeadlineHasPassedHasNoEffect() throws Exception {
+    for (String timeout : List.of("1n", "-1S")) {
+      var response =
+          server.send(
+              server
+                  .request("/v3/kv/put")
+                  .header("Grpc-Timeout", timeout)
+                  .POST(BodyPublishers.ofString("{\"key\":\"bGF0ZQ==\"}")));
+
+      assertThat(response.statusCode()).isEqualTo(504);
+    }
+    assertThat(server.get("/kv/late").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void errorBeforeTheFirstMessageOfAStreamIsALineOfIt() throws Exception {
+    var response =
+        server.send(
+            server
+                .request("/v3/election/observe")
+                .header("Grpc-Timeout", "10m")
+                .POST(BodyPublishers.ofString("{\"name\":\"eA==\"}")));
+
+    assertThat(response.statusCode()).isEqualTo(504);
+    assertThat(response.body())
+        .isEqualTo("{\"error\":{\"code\":4,\"message\":\"context deadline exceeded\"}}\n");
+  }
+
+  /** The client reads only after it has sent more than the sockets hold. */
+  @Test
+  void lastResponseSurvivesInputThatIsNeverRead() throws Exception {
+    String rest = "x".repeat(8 << 20);
+
+    assertThat(server.raw("GET / HTTP/1.1\r\nA: " + rest)).startsWith("HTTP/1.1 431 ");
+    assertThat(
+            server.raw(
+                "PUT /none HTTP/1.1\r\n" + CLOSE + "Content-Length: 99999999\r\n\r\n" + rest))
+        .startsWith("HTTP/1.1 404 ");
   }
 }

@@ -2,8 +2,13 @@
 package io.cairn.endtoend.http;
 
 import static io.cairn.endtoend.http.HttpServer.base64;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -206,5 +211,52 @@ final class GatewayTest {
     assertThat(watch.body().lines())
         .last()
         .isEqualTo("{\"error\":{\"code\":4,\"message\":\"context deadline exceeded\"}}");
+  }
+
+  /** Clients such as etcd3gw parse each chunk as one message. */
+  @Test
+  void longMessageOfAStreamIsOneChunk() throws Exception {
+    String tag =
+        server.put("/kv/chunk", "x".repeat(200_000)).headers().firstValue("etag").orElseThrow();
+    String create = "{\"create_request\":{\"key\":\"Y2h1bms=\",\"start_revision\":" + tag + "}}";
+    URI url = server.request("/").build().uri();
+
+    try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+      socket.setSoTimeout(60_000);
+      String head = "POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: " + create.length();
+      socket.getOutputStream().write((head + "\r\n\r\n" + create).getBytes(US_ASCII));
+      BufferedReader in =
+          new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+      List<String> lines =
+          in.lines()
+              .dropWhile(line -> !line.isEmpty())
+              .filter(line -> !line.isEmpty())
+              .limit(4)
+              .toList();
+
+      assertThat(lines.get(3))
+          .startsWith("{\"result\":")
+          .endsWith("}}]}}")
+          .hasSizeGreaterThan(200_000);
+      assertThat(Integer.parseInt(lines.get(2), 16)).isEqualTo(lines.get(3).length() + 1);
+    }
+  }
+
+  @Test
+  void responseOfTenMegabytesIsSentWhole() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      server.put("/kv/many/" + i, "xyz".repeat(333_333));
+    }
+    String range =
+        "{\"key\":\"%s\",\"range_end\":\"%s\"".formatted(base64("many/"), base64("many0"));
+
+    String listed = server.post("/v3/kv/range", range + "}").body();
+    String deleted = server.post("/v3/kv/deleterange", range + ",\"prev_kv\":true}").body();
+
+    for (String json : List.of(listed, deleted)) {
+      assertThat(json.length()).isBetween(13_333_320, 13_336_000);
+      assertThat(json.substring(json.length() - 20))
+          .containsAnyOf("eHl6\"}]}", "\"count\":\"10\"}");
+    }
   }
 }

@@ -31,8 +31,10 @@ final class LogLevelTest {
   }
 
   @Test
-  void onlyRootChangesItWhileThereAreUsers() throws Exception {
-    try (HttpServer server = HttpServer.start(folder, "--log-level=error", "--bcrypt-cost=4")) {
+  void onlyRootChangesItWhileThereAreUsersAndEachAttemptIsAudited() throws Exception {
+    Path audit = folder.resolve("audit.log");
+    try (HttpServer server =
+        HttpServer.start(folder, "--log-level=error", "--bcrypt-cost=4", "--audit-log=" + audit)) {
       server.post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"r\"}");
       server.post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
       server.post("/v3/auth/enable", "{}");
@@ -45,5 +47,10 @@ final class LogLevelTest {
       assertThat(server.put(PATH, "{\"Level\":\"ERROR\"}", "Authorization", token).statusCode())
           .isEqualTo(204);
     }
+    assertThat(Files.readAllLines(audit))
+        .filteredOn(line -> line.contains("\"setting\":\"log-level\""))
+        .satisfiesExactly(
+            refused -> assertThat(refused).contains("DEBUG").doesNotContain("\"ok\""),
+            done -> assertThat(done).contains("\"root\"", "127.0.0.1:", "ERROR", "\"ok\""));
   }
 }

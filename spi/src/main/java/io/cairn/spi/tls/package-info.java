@@ -14,9 +14,11 @@
  *       block; creating engines does not.
  *   <li>K2 Every call of {@code engine} returns a new engine before its handshake: in client mode
  *       for {@code PEER_CONNECTION}, in server mode for listeners.
- *   <li>K3 An outgoing connection offers {@code h2} by ALPN. A listener chooses {@code http/1.1} if
- *       a client offers it, otherwise {@code h2}: gRPC clients offer nothing else, and clients that
- *       offer both are served over HTTP/1.1. It accepts clients that offer neither, or use no ALPN.
+ *   <li>K3 An outgoing connection offers {@code h2} by ALPN. A listener chooses {@code h2} or
+ *       {@code http/1.1} if a client offers it, and accepts clients that offer neither or use no
+ *       ALPN. If a client offers both, the client listener should choose {@code h2}, because gRPC
+ *       through a proxy needs it. The peer listener should choose {@code http/1.1}, which its pages
+ *       need.
  *   <li>K4 A handshake succeeds only if the remote certificate is trusted. A listener that requires
  *       client certificates refuses clients without one, and certificates of unknown authorities.
  *       An outgoing connection refuses certificates of unknown authorities, and certificates that

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cairn.http2.ConnectionMemory;
+import io.cairn.spi.memory.ClientMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+
+/** An HTTP/1.1 connection without a socket, whose requests all go to one endpoint. */
+final class EmbeddedConnection implements AutoCloseable {
+  final RecordingLog log = new RecordingLog();
+  final ClientMemory memory = new ClientMemory(64 << 20, () -> 0, log);
+  final EmbeddedChannel channel =
+      new EmbeddedChannel() {
+        private boolean isRunning;
+
+        // A real event loop does not run a task inside another one.
+        @Override
+        public void runPendingTasks() {
+          if (!isRunning) {
+            isRunning = true;
+            super.runPendingTasks();
+            isRunning = false;
+          }
+        }
+      };
+
+  EmbeddedConnection(Endpoint endpoint) {
+    ConnectionMemory.open(channel, memory, 0);
+    HttpRouter router = new HttpRouter(null, log, List.of(_ -> endpoint));
+    HttpConnectionHandler.handlers(channel, router).forEach(channel.pipeline()::addLast);
+  }
+
+  /** Passes {@code bytes} on as one read of the socket. */
+  void send(String bytes) {
+    var _ = channel.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
+  }
+
+  /** Everything that has been written since the last call. */
+  String received() {
+    channel.runPendingTasks();
+    StringBuilder text = new StringBuilder();
+    for (ByteBuf sent = channel.readOutbound(); sent != null; sent = channel.readOutbound()) {
+      text.append(sent.toString(ISO_8859_1));
+      sent.release();
+    }
+    return text.toString();
+  }
+
+  /** Makes the connection behave as if its client did or did not read. */
+  void setWritable(boolean isWritable) {
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, isWritable);
+    channel.runPendingTasks();
+  }
+
+  @Override
+  public void close() {
+    var _ = channel.finishAndReleaseAll();
+  }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the pages of other origins can do. */
+final class OriginsTest {
+  private static final String OTHER = "Origin: http://localhost:8080\r\n";
+  private static final String OWN = "Origin: http://localhost:2379\r\n";
+  private static final String FORM = "POST /v3/kv/put";
+  private static final String WEB_SOCKET =
+      "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAA\r\n";
+
+  @TempDir Path folder;
+
+  private static String send(HttpServer server, String request, String headers) throws IOException {
+    return server.raw(
+        request
+            + " HTTP/1.1\r\nHost: localhost:2379\r\nConnection: close\r\nContent-Length: 14\r\n"
+            + headers
+            + "\r\n{\"key\":\"YQ==\"}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--cors=https://admin.example.com", "--host-whitelist=localhost"})
+  void eitherOptionKeepsThemOut(String option) throws Exception {
+    try (HttpServer server = HttpServer.start(folder, "--log-level=error", option)) {
+      for (String origin : List.of(OTHER, "Origin: null\r\n", "Origin: *\r\n")) {
+        assertThat(send(server, FORM, origin)).startsWith("HTTP/1.1 403 ");
+        assertThat(send(server, "GET /v3/watch", origin + WEB_SOCKET)).startsWith("HTTP/1.1 403 ");
+        assertThat(send(server, "GET /kv/a", origin))
+            .startsWith("HTTP/1.1 404 ")
+            .doesNotContainIgnoringCase("Allow-Origin");
+      }
+
+      assertThat(send(server, FORM, "")).startsWith("HTTP/1.1 200 ");
+      assertThat(send(server, FORM, OWN)).startsWith("HTTP/1.1 200 ");
+      assertThat(send(server, FORM, OTHER + "Sec-Fetch-Site: same-origin\r\n"))
+          .as("the console through a proxy")
+          .startsWith("HTTP/1.1 200 ");
+    }
+  }
+
+  @Test
+  void listedOriginMayWriteAndOtherHostIsToldTheOption() throws Exception {
+    try (HttpServer server =
+        HttpServer.start(
+            folder,
+            "--log-level=error",
+            "--cors=http://localhost:8080",
+            "--host-whitelist=localhost")) {
+      assertThat(send(server, FORM, OTHER))
+          .startsWith("HTTP/1.1 200 ")
+          .contains("Access-Control-Allow-Origin: http://localhost:8080");
+      assertThat(server.get("/health").body())
+          .contains("\n--host-whitelist \"127.0.0.1\"")
+          .doesNotContain("etcd");
+    }
+  }
+
+  @Test
+  void withoutOptionsTheyMayWriteAsInEtcd() throws Exception {
+    try (HttpServer server = HttpServer.start(folder, "--log-level=error")) {
+      assertThat(send(server, FORM, OTHER))
+          .startsWith("HTTP/1.1 200 ")
+          .contains("Access-Control-Allow-Origin: *");
+    }
+  }
+}
