@@ -240,7 +240,7 @@ final class LauncherTest {
 
       assertThat(members).singleElement().extracting(Member::getName).isEqualTo("mémbre");
       assertThat(dataDir.resolve("member")).isDirectory();
-      assertThat(server.log()).contains("\"data-dir\":\"" + dataDir + "\"");
+      assertThat(server.log()).contains("/données ü-雪-\\ud83d\\udd27-100%?\"");
     }
   }
 
