@@ -17,7 +17,8 @@ final class BatchWriter {
   private int frames;
 
   BatchWriter(int initialBytes) {
-    buffer = allocate(initialBytes);
+    // Only frames make the buffer grow, so the headers before the first one must fit.
+    buffer = allocate(Math.max(initialBytes, WalFormat.FIRST_BATCH + WalFormat.BATCH_HEADER_BYTES));
   }
 
   /** The number of buffered bytes. */

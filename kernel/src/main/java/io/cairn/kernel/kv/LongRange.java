@@ -7,6 +7,7 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -121,7 +122,7 @@ final class LongRange implements LongRangeResult {
     long at = ReadRevision.of(pinned, view.state());
     List<Bytes> kvs =
         new RangeReader(view.keys(), RangePages.rest(request, place, left), at)
-            .readSome(records, PART_BYTES);
+            .readSome(records, Scale.bytes(PART_BYTES));
     if (left > 0 && kvs != null && kvs.isEmpty()) {
       throw new IllegalStateException("the last " + left + " of " + count + " keys are not there");
     }
@@ -168,7 +169,7 @@ final class LongRange implements LongRangeResult {
     if (all == null) {
       return null;
     }
-    long untaken = heldBytes - ReadExecutor.FREE_BYTES - takenBytes;
+    long untaken = heldBytes - Scale.bytes(ReadExecutor.FREE_BYTES) - takenBytes;
     if (untaken > 0) {
       if (!room.takeInLine(untaken)) {
         held = null;
@@ -238,7 +239,7 @@ final class LongRange implements LongRangeResult {
     long bytes = 0;
     for (int i = 0; i < kvs.size(); i++) {
       bytes += kvs.get(i).length();
-      if (bytes >= PART_BYTES) {
+      if (bytes >= Scale.bytes(PART_BYTES)) {
         return List.copyOf(kvs.subList(0, i + 1));
       }
     }

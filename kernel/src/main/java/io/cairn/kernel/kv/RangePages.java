@@ -66,7 +66,7 @@ final class RangePages implements RangeStream {
     this.memberStatus = memberStatus;
     this.maxRequestBytes = maxRequestBytes;
     long left = request.limit() > 0 ? request.limit() : Long.MAX_VALUE;
-    this.place = new Place(request.range().key(), FIRST_PART_KEYS, left, 0, -1);
+    this.place = new Place(request.range().key(), Scale.count(FIRST_PART_KEYS), left, 0, -1);
   }
 
   @Override

@@ -347,7 +347,7 @@ final class ReadExecutor {
 
     private void take(long bytes) {
       gathered += bytes;
-      long untaken = gathered - FREE_BYTES - taken;
+      long untaken = gathered - Scale.bytes(FREE_BYTES) - taken;
       if (!counted || untaken <= 0) {
         return;
       }

@@ -69,9 +69,12 @@ public final class OrderedCheck {
   private final Timeline compacted = new Timeline();
 
   /** All states of users and roles, and which of them there was at a time. */
-  private final List<AccessView> accessViews = new ArrayList<>();
+  private final List<AccessState> accessStates = new ArrayList<>();
 
   private final Timeline access = new Timeline();
+
+  /** One state of users and roles, in the product and in the model. */
+  private record AccessState(AccessView product, Rights model) {}
 
   private OrderedCheck(long clusterId, List<LogEntry> log, List<Operation> operations) {
     this.log = log;
@@ -106,7 +109,7 @@ public final class OrderedCheck {
   private void replay() {
     long last = 0;
     long latest = 0;
-    accessViews.add(model.access());
+    accessStates.add(new AccessState(model.access(), model.rights()));
     for (LogEntry entry : log) {
       if (entry.index() != last + 1) {
         violated("I7", "entry " + entry.index() + " follows entry " + last);
@@ -126,8 +129,8 @@ public final class OrderedCheck {
       revisions.set(latest, model.revision());
       floors.set(latest, model.compactRevision());
       if (command instanceof Command.Auth) {
-        accessViews.add(model.access());
-        access.set(latest, accessViews.size() - 1L);
+        accessStates.add(new AccessState(model.access(), model.rights()));
+        access.set(latest, accessStates.size() - 1L);
       }
       if (entry.operation() != 0) {
         Long other = indexes.putIfAbsent(entry.operation(), entry.index());
@@ -150,6 +153,7 @@ public final class OrderedCheck {
 
   private void compareAnswers() {
     for (Operation operation : operations) {
+      comparePermission(operation);
       switch (operation.outcome()) {
         case Outcome.Ok(Object response) -> {
           if (operation.call().isRead()) {
@@ -160,6 +164,30 @@ public final class OrderedCheck {
         }
         case Outcome.No(Reason reason) -> compareRefusal(operation, reason);
         case Outcome.Unknown _ -> {} // Once or absent; that it is not there twice is checked above.
+      }
+    }
+  }
+
+  /** The replay relies on the product's permission checks, so they have to agree with the model. */
+  private void comparePermission(Operation operation) {
+    io.cairn.spi.store.Operation request =
+        switch (operation.call()) {
+          case Call.Range(var range) -> range;
+          case Call.Put(var put) -> put;
+          case Call.Delete(var delete) -> delete;
+          case Call.Txn(var txn) -> txn;
+          case Call.Compact _, Call.Grant _, Call.Revoke _, Call.KeepAlive _ -> null;
+        };
+    AccessState state = accessStates.get((int) access.at(operation.calledNanos(), 0));
+    String user = Users.of(operation.client());
+    if (request != null) {
+      Reason refusal =
+          Permissions.rejectionFor(state.product(), new Identity(user, Long.MAX_VALUE), request);
+      if ((refusal == null) != state.model().permits(user, request)) {
+        violated(
+            "P2",
+            "%s is wrongly %s for %s by %s"
+                .formatted(request, refusal == null ? "permitted" : "denied", user, state.model()));
       }
     }
   }
@@ -252,10 +280,9 @@ public final class OrderedCheck {
    * allowed at some moment between its call and its answer.
    */
   private void checkPermission(Operation operation, io.cairn.spi.store.Operation read) {
-    Identity identity = new Identity(Users.of(operation.client()), Long.MAX_VALUE);
     long last = access.at(operation.returnedNanos(), 0);
     for (long at = access.at(operation.calledNanos(), 0); at <= last; at++) {
-      if (Permissions.rejectionFor(accessViews.get((int) at), identity, read) == null) {
+      if (accessStates.get((int) at).model().permits(Users.of(operation.client()), read)) {
         return;
       }
     }

@@ -69,10 +69,12 @@ public final class StoreModel {
   private final NavigableMap<Long, Long> leases = new TreeMap<>();
 
   /**
-   * The real one: what it decides is tested elsewhere. Here members must follow it, whatever state
-   * they have recovered or were sent.
+   * The real one, which members must follow whatever state they have recovered or were sent. {@link
+   * OrderedCheck} compares its decisions with those of {@link #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
+
+  private Rights rights = Rights.NONE;
 
   /** Members that have no space. */
   private final Set<Long> noSpace = new TreeSet<>();
@@ -104,6 +106,11 @@ public final class StoreModel {
   /** Users and roles; the result never changes. */
   public AccessView access() {
     return access.view();
+  }
+
+  /** The independent model of the same permissions. */
+  public Rights rights() {
+    return rights;
   }
 
   /**
@@ -254,7 +261,9 @@ public final class StoreModel {
           new HeaderResult(header(revision));
       case Command.Auth(AuthRequest request) -> {
         try {
-          yield access.apply(index, request, new ArrayList<>());
+          Object result = access.apply(index, request, new ArrayList<>());
+          rights = rights.after(request);
+          yield result;
         } catch (StoreException refusal) {
           yield refusal.reason();
         }

@@ -37,15 +37,27 @@ final class StreamCheck {
   }
 
   private List<Violation> check() {
-    @Nullable Said before = null;
+    @Nullable Said fragment = null;
+    // Several watchers may lose their permission at once. Clients drop the fragments at the first
+    // cancellation, so the watcher of the fragments must be among them.
+    boolean isDropped = false;
     for (Said said : conversation.messages()) {
-      if (before != null
-          && before.kind() == Kind.FRAGMENT
-          && (said.watcher() != before.watcher() || !goesOnOrEnds(said))) {
-        violated(said + " comes between the fragments of " + before);
-      }
       hear(said);
-      before = said;
+      if (fragment != null && said.kind() == Kind.REVOKED && said.watcher() != fragment.watcher()) {
+        isDropped = true;
+        continue;
+      }
+      if (fragment != null
+          && said.kind() != Kind.REVOKED
+          && (isDropped || said.watcher() != fragment.watcher() || !goesOnOrEnds(said))) {
+        violated(
+            said
+                + (isDropped ? " follows a cancellation" : " comes")
+                + " between the fragments of "
+                + fragment);
+      }
+      fragment = said.kind() == Kind.FRAGMENT ? said : null;
+      isDropped = false;
     }
     return violations;
   }
@@ -70,7 +82,7 @@ final class StreamCheck {
         }
         sent.put(said.watcher(), 0L);
       }
-      case CANCELED -> {
+      case CANCELED, REVOKED -> {
         if (sent.remove(said.watcher()) == null) {
           violated(said + ", but there is none");
         }

@@ -9,9 +9,11 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValueFormat;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a watcher received all events of its range from its start on, in order, once, whole
@@ -141,16 +143,12 @@ public final class WatchCheck {
     }
     openFragment = List.of();
     if (goesOn && received.size() < expected.size()) {
-      if (!same(expected.subList(0, received.size()), received)) {
-        violated("at " + revision + " expected " + expected + ", received " + received);
-      }
+      compare(revision, expected.subList(0, received.size()), received);
       openFragment = expected.subList(received.size(), expected.size());
       openRevision = revision;
       return;
     }
-    if (!same(expected, received)) {
-      violated("at " + revision + " expected " + expected + ", received " + received);
-    }
+    compare(revision, expected, received);
     next = revision + 1;
   }
 
@@ -173,25 +171,56 @@ public final class WatchCheck {
     return expected;
   }
 
-  private boolean same(List<Event> expected, List<Event> received) {
+  /** Reports the first difference. */
+  private void compare(long revision, List<Event> expected, List<Event> received) {
     if (expected.size() != received.size()) {
-      return false;
+      violated(
+          "revision %d: expected events for %s, received events for %s"
+              .formatted(revision, keysOf(expected), keysOf(received)));
+      return;
     }
     for (int i = 0; i < received.size(); i++) {
-      Event should = expected.get(i);
-      Event is = received.get(i);
-      if (should.deletion() != is.deletion() || !should.keyValue().equals(is.keyValue())) {
-        return false;
-      }
-      // A previous key-value may be missing only if compaction has removed it.
-      boolean missing = is.previous().isEmpty() && !should.previous().isEmpty();
-      Bytes previous = watching.flags().prevKv() ? should.previous() : Bytes.EMPTY;
-      if (!is.previous().equals(previous)
-          && !(missing && modOf(should.previous()) < model.compactRevision())) {
-        return false;
+      String difference = difference(expected.get(i), received.get(i));
+      if (difference != null) {
+        violated("revision %d, event %d: %s".formatted(revision, i, difference));
+        return;
       }
     }
-    return true;
+  }
+
+  private @Nullable String difference(Event expected, Event received) {
+    if (expected.deletion() != received.deletion()) {
+      return expected.deletion()
+          ? "expected a deletion, received a put"
+          : "expected a put, received a deletion";
+    }
+    if (!expected.keyValue().equals(received.keyValue())) {
+      return difference("key-value", expected.keyValue(), received.keyValue());
+    }
+    Bytes previous = watching.flags().prevKv() ? expected.previous() : Bytes.EMPTY;
+    // A previous key-value may be missing only if compaction has removed it.
+    boolean isLegal =
+        previous.equals(received.previous())
+            || (received.previous().isEmpty() && modOf(previous) < model.compactRevision());
+    return isLegal ? null : difference("previous key-value", previous, received.previous());
+  }
+
+  /** Names the offset too, because the text of a long value is abbreviated. */
+  private static String difference(String part, Bytes expected, Bytes received) {
+    return "the %s differs at byte %d: expected %s, received %s"
+        .formatted(
+            part,
+            Arrays.mismatch(expected.toByteArray(), received.toByteArray()),
+            textOf(expected),
+            textOf(received));
+  }
+
+  private static String textOf(Bytes keyValue) {
+    return keyValue.isEmpty() ? "none" : KeyValueFormat.decode(keyValue).toString();
+  }
+
+  private static List<Bytes> keysOf(List<Event> events) {
+    return events.stream().map(event -> KeyValueFormat.key(event.keyValue())).toList();
   }
 
   private static long modOf(Bytes keyValue) {

@@ -4,6 +4,7 @@ package io.cairn.simulator.cluster;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.command.Envelope;
+import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.state.State;
 import io.cairn.simulator.history.LogEntry;
 import io.cairn.spi.auth.Identity;
@@ -43,6 +44,7 @@ public final class ClusterInvariants {
   private final Map<Long, Long> leaders = new TreeMap<>();
   private final Map<Long, Shown> shown = new HashMap<>(); // Only looked up, never walked through.
   private final Map<Long, String> smallTables = new HashMap<>(); // Likewise.
+  private final Map<Long, List<Lease>> leases = new HashMap<>(); // Likewise.
   private final Map<Bytes, Long> operations = new HashMap<>(); // Likewise.
   private long newestTerm;
   private long highestCompactRevision;
@@ -130,6 +132,14 @@ public final class ClusterInvariants {
                 + state.appliedIndex()
                 + ", before it was "
                 + before);
+    List<Lease> held = member.kernel().leases().listLeases();
+    List<Lease> known = leases.putIfAbsent(state.appliedIndex(), held);
+    check(
+        known == null || known.equals(held),
+        "I7",
+        () ->
+            "%s has %s in memory as of entry %d, another has %s"
+                .formatted(member, held, state.appliedIndex(), known));
   }
 
   /** A member commits the state as of an entry to its engine. */
@@ -251,6 +261,17 @@ public final class ClusterInvariants {
 
   /** The log as applied, with the operations that its entries belong to. */
   public List<LogEntry> log() {
+    decode();
+    return List.copyOf(decoded);
+  }
+
+  /** An entry that a member has applied. */
+  LogEntry entry(long index) {
+    decode();
+    return decoded.get((int) index - 1);
+  }
+
+  private void decode() {
     // An entry never changes, and its proposer is known before any member applies it.
     while (decoded.size() < log.size()) {
       Applied applied = log.get(decoded.size());
@@ -271,6 +292,5 @@ public final class ClusterInvariants {
               operation,
               applied.firstNanos()));
     }
-    return List.copyOf(decoded);
   }
 }

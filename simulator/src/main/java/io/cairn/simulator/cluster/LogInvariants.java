@@ -12,6 +12,7 @@ import io.cairn.consensusraft.core.HardState;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Recovered;
+import io.cairn.simulator.check.RaftDecisions;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ public final class LogInvariants {
   private record Known(Entry entry, long previousTerm) {}
 
   private final EventQueue queue;
+  private final RaftDecisions decisions;
   private final Map<Place, Known> entries = new HashMap<>(); // Only looked up.
   private final Map<Long, Watched> members = new TreeMap<>();
   private final List<Long> committedTerms = new ArrayList<>(List.of(0L));
@@ -42,8 +44,9 @@ public final class LogInvariants {
   /** In which leader's term each entry was committed. */
   private final List<Long> committedIn = new ArrayList<>(List.of(0L));
 
-  LogInvariants(EventQueue queue) {
+  LogInvariants(EventQueue queue, RaftDecisions decisions) {
     this.queue = queue;
+    this.decisions = decisions;
   }
 
   private static void check(boolean holds, String invariant, Supplier<String> what) {
@@ -132,6 +135,7 @@ public final class LogInvariants {
     @Override
     public void recovered(Recovered recovered) {
       seen = true;
+      decisions.started(member.id(), recovered);
       if (!member.isDamaged()) {
         checkFound(recovered);
       }
@@ -188,6 +192,7 @@ public final class LogInvariants {
 
     @Override
     public void stepped(RaftCore core, Effects effects) {
+      decisions.stepped(core, effects);
       configuration = core.configuration();
       RoleView role = effects.role();
       boolean led = leadsInTerm == role.term();

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
+import io.cairn.kernel.command.Command;
+import io.cairn.kernel.command.CommandCodec;
+import io.cairn.simulator.check.RaftDecisions;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.Configuration;
@@ -16,7 +19,11 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 
 /** Puts an observer between a consensus engine and the state machine. */
 @ThreadSafe
@@ -25,10 +32,17 @@ final class ObservedConsensus implements Consensus {
   private final SimulatedMember member;
   private final ClusterInvariants invariants;
   private final CoverageCounters coverageCounters;
+  private final SimulatedCluster cluster;
+
+  // What the state machine of this process has been told.
+  private final Set<Long> ledTerms = new TreeSet<>();
+  private long leadsIn;
+  private long appliedTerm;
 
   ObservedConsensus(Consensus consensus, SimulatedMember member, SimulatedCluster cluster) {
     this.consensus = consensus;
     this.member = member;
+    this.cluster = cluster;
     this.invariants = cluster.invariants();
     this.coverageCounters = cluster.reached();
   }
@@ -42,8 +56,26 @@ final class ObservedConsensus implements Consensus {
   public void propose(Proposal proposal) {
     if (member.callingOperation() != 0) {
       invariants.proposed(member.callingOperation(), proposal.payload());
+    } else if (CommandCodec.decode(proposal.payload()).command()
+            instanceof Command.LeaseRevoke revoke
+        && revoke.decidedInTerm() != 0) {
+      checkExpiry(revoke);
     }
     consensus.propose(proposal);
+  }
+
+  /** D8: a lease expires by the decision of a leader that has applied an entry of its own term. */
+  private void checkExpiry(Command.LeaseRevoke revoke) {
+    long term = revoke.decidedInTerm();
+    // A fail point may delay the proposal until the member no longer leads.
+    boolean led = cluster.knobs().probePerMille() > 0 ? ledTerms.contains(term) : leadsIn == term;
+    if (!led || appliedTerm < term) {
+      cluster.found(
+          new InvariantFailure(
+              "D8",
+              "%s proposes %s; it leads term %d and has applied an entry of term %d"
+                  .formatted(member, revoke, leadsIn, appliedTerm)));
+    }
   }
 
   @Override
@@ -53,12 +85,41 @@ final class ObservedConsensus implements Consensus {
 
   @Override
   public CompletionStage<Long> readIndex() {
-    return consensus.readIndex();
+    LongConsumer check = readStarts();
+    // The check has to precede the caller's callbacks, which may answer a client.
+    CompletableFuture<Long> checked = new CompletableFuture<>();
+    consensus
+        .readIndex()
+        .whenComplete((index, failure) -> {
+          if (failure != null) {
+            checked.completeExceptionally(failure);
+          } else {
+            check.accept(index);
+            checked.complete(index);
+          }
+        });
+    return checked;
   }
 
   @Override
   public long tryReadIndex() {
-    return consensus.tryReadIndex();
+    long index = consensus.tryReadIndex();
+    if (index != NO_INDEX) {
+      readStarts().accept(index);
+    }
+    return index;
+  }
+
+  /** Returns the receiver of the index of a read that starts now. */
+  private LongConsumer readStarts() {
+    RaftDecisions.ReadStart start = cluster.raftDecisions().readStarts();
+    long askedAt = cluster.kernelDecisions().now();
+    long lessorIn = appliedTerm >= leadsIn ? leadsIn : 0;
+    return index -> {
+      cluster.raftDecisions().readAnswered(member.id(), start, index);
+      Leadership now = consensus.status().leadership();
+      cluster.kernelDecisions().confirmed(member, askedAt, now.self() && now.term() == lessorIn);
+    };
   }
 
   @Override
@@ -92,6 +153,7 @@ final class ObservedConsensus implements Consensus {
     @Override
     public AppliedPoint appliedPoint() {
       AppliedPoint point = machine.appliedPoint();
+      appliedTerm = point.term();
       member.appliedThrough(point.index());
       configuration = point.configuration();
       return point;
@@ -102,6 +164,7 @@ final class ObservedConsensus implements Consensus {
       for (CommittedEntry entry : entries) {
         invariants.applies(member, entry, false);
         member.appliedThrough(entry.index());
+        appliedTerm = entry.term();
       }
       machine.apply(entries);
       invariants.shows(member, member.kernel().published().state());
@@ -111,6 +174,7 @@ final class ObservedConsensus implements Consensus {
     public boolean applyChange(CommittedEntry entry, ConfigurationChange change) {
       invariants.applies(member, entry, true);
       member.appliedThrough(entry.index());
+      appliedTerm = entry.term();
       boolean accepted = machine.applyChange(entry, change);
       coverageCounters.count(accepted ? "changes applied" : "changes refused at apply");
       if (accepted) {
@@ -145,6 +209,8 @@ final class ObservedConsensus implements Consensus {
     @Override
     public void leadership(Leadership leadership) {
       invariants.believes(member, leadership);
+      leadsIn = leadership.self() ? leadership.term() : 0;
+      ledTerms.add(leadsIn);
       machine.leadership(leadership);
     }
 
@@ -182,6 +248,10 @@ final class ObservedConsensus implements Consensus {
           sink.install();
           member.appliedThrough(point.index());
           coverageCounters.count("states installed");
+          if (member.kernel().leases().listLeases().stream()
+              .anyMatch(lease -> lease.remainingSeconds() > 0)) {
+            coverageCounters.count("states installed with a checkpointed lease");
+          }
           if (invariants.highestCompactRevision() > compactRevision) {
             coverageCounters.count("compactions during an install");
           }

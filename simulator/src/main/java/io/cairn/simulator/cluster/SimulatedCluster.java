@@ -3,6 +3,7 @@ package io.cairn.simulator.cluster;
 
 import io.cairn.conformancetests.consensus.ConsensusFixture;
 import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.simulator.check.RaftDecisions;
 import io.cairn.simulator.engines.Storage;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.simulator.parts.Knobs;
@@ -36,6 +37,10 @@ public final class SimulatedCluster {
   private final SimulatedNetwork network;
   private final ClusterInvariants invariants;
   private final LogInvariants logs;
+  private final RaftDecisions raftDecisions =
+      new RaftDecisions(wrong -> found(new InvariantFailure(wrong.promise(), wrong.what())));
+  private final KernelDecisions kernelDecisions = new KernelDecisions(this);
+  private final RightsHistory rights;
   private final Map<Long, SimulatedMember> members = new TreeMap<>();
   private final List<Long> founders = new ArrayList<>();
   private @Nullable InvariantFailure found;
@@ -48,7 +53,8 @@ public final class SimulatedCluster {
     this.consensus = parts.consensus().of(knobs);
     this.network = new SimulatedNetwork(queue, rng.split("net"));
     this.invariants = new ClusterInvariants(queue, coverageCounters);
-    this.logs = new LogInvariants(queue);
+    this.logs = new LogInvariants(queue, raftDecisions);
+    this.rights = new RightsHistory(invariants);
     for (long id = 1; id <= size; id++) {
       founders.add(id);
       add(id);
@@ -85,6 +91,21 @@ public final class SimulatedCluster {
   /** The observer of logs. */
   LogInvariants logs() {
     return logs;
+  }
+
+  /** The observer of the decisions of all cores. */
+  RaftDecisions raftDecisions() {
+    return raftDecisions;
+  }
+
+  /** The observer of the decisions of all kernels. */
+  public KernelDecisions kernelDecisions() {
+    return kernelDecisions;
+  }
+
+  /** The permissions of users, as the log defines them. */
+  public RightsHistory rights() {
+    return rights;
   }
 
   /** The counters of situations. */

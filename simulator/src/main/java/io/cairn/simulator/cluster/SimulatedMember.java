@@ -427,6 +427,11 @@ public final class SimulatedMember {
 
   private void logged(String message, EventLog.Field... fields) {
     cluster.reached().count("log: " + message);
+    if (message.startsWith("members have different data")) {
+      cluster.found(
+          new InvariantFailure(
+              "I7", name + " reports that members have different data: " + List.of(fields)));
+    }
     if (message.equals("opened the log") && !isDamaged()) {
       statusObserver.recovered(fields);
     }

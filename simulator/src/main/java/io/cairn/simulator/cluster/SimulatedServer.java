@@ -6,6 +6,7 @@ import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.EngineFolders;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.simulator.environment.MemberLife;
 import io.cairn.simulator.parts.CoreInside;
 import io.cairn.simulator.parts.Knobs;
@@ -14,11 +15,14 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.Member;
+import io.cairn.spi.tracing.RequestTracer;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The parts of one process, put together as a server does, with observers between them.
@@ -32,6 +36,18 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int TXN_OPERATIONS_MAX = 128;
   private static final long WAITING_BYTES = 1 << 20;
   private static final int WAITING_MAX = 1000;
+  private static final int CACHE_BYTES = 1 << 20;
+
+  /** Leaves room for a few records beside the table of the value cache. */
+  private static final int CACHE_BYTES_MIN = 6 << 10;
+
+  /** At a reduced scale, the limits up to this one range from no segment to many in each shard. */
+  private static final int SPARE_BYTES_MAX = 1 << 20;
+
+  private static final int RETAINED_REVISIONS = 50;
+  private static final long RETAINED_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long FREED_COMPARISON_NANOS = TimeUnit.MINUTES.toNanos(3);
+  private static final long CONTENT_COMPARISON_NANOS = TimeUnit.MINUTES.toNanos(15);
 
   /**
    * The start of one run of a member.
@@ -80,8 +96,38 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
             new Kernel.Parts(
                 storage, folders, observed, network, access.control(), access.authenticator()),
             new Kernel.Environment(
-                life, life, random.split("kernel"), life, probe(cluster, start)));
+                life,
+                life,
+                random.split("kernel"),
+                life,
+                probe(cluster, start),
+                RequestTracer.OFF,
+                KernelOptions.Warnings.NONE,
+                life,
+                spareMemory(cluster, random.split("spare"))));
     return new SimulatedServer(kernel, observed, log);
+  }
+
+  /** The limit of the secondary cache changes whenever the member asks for it. */
+  private static SpareMemory spareMemory(SimulatedCluster cluster, Rng dice) {
+    return borrowedBytes -> {
+      long limit = dice.below(SPARE_BYTES_MAX);
+      if (borrowedBytes > 0) {
+        cluster
+            .reached()
+            .count(limit < borrowedBytes ? "secondary cache reduced" : "secondary cache in use");
+      }
+      return limit;
+    };
+  }
+
+  /** One member in three compacts automatically while it leads. */
+  private static KernelOptions.Retention retention(Rng dice) {
+    return switch (dice.below(6)) {
+      case 0 -> new KernelOptions.Retention.Revisions(RETAINED_REVISIONS);
+      case 1 -> new KernelOptions.Retention.Period(Scale.nanos(RETAINED_NANOS));
+      default -> new KernelOptions.Retention.Everything();
+    };
   }
 
   /** Takes legal but unlikely choices now and then. */
@@ -139,10 +185,14 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
             List.of("http://" + member + ":2379"),
             false,
             3,
-            start.dice().below(2) == 0,
-            start.joined()),
-        new KernelOptions.Retention.Everything(),
-        new KernelOptions.Memory(knobs.recentBytes(), 1 << 20),
+            start.dice().below(4) != 0,
+            true,
+            start.joined(),
+            new KernelOptions.Comparisons(
+                Scale.nanos(FREED_COMPARISON_NANOS), Scale.nanos(CONTENT_COMPARISON_NANOS))),
+        retention(start.dice().split("retention")),
+        new KernelOptions.Memory(
+            knobs.recentBytes(), Math.max(CACHE_BYTES_MIN, Scale.bytes(CACHE_BYTES))),
         new KernelOptions.Flush(
             knobs.flushOperations(),
             knobs.flushBytes(),

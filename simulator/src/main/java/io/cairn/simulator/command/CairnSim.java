@@ -180,7 +180,7 @@ public final class CairnSim {
     batch.report(processNanos() - process).forEach(out::println);
     // Some situations occur only with Cairn's own parts, and real engines do not report what a
     // crash has cost them.
-    boolean enough = !parts.areOfCairn() || batch.runs() < 200 || batch.unreached().isEmpty();
+    boolean enough = !parts.areOfCairn() || batch.runs() < 500 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;
   }

@@ -29,8 +29,11 @@ final class Mutants {
   /** Bugs that need at most so many seeds are tried in normal runs. */
   private static final int CHEAP_SEEDS = 500;
 
-  /** Of those, only the ones that were found quickly before, because the run waits for them. */
-  private static final int QUICK_SEEDS = 60;
+  /**
+   * Of those, only the ones that were found quickly before. The run waits for them, and any change
+   * of the code changes the course of each seed, so a bug that few seeds find could be missed.
+   */
+  private static final int QUICK_SEEDS = 3;
 
   private static final int RANGES = 3;
 

@@ -10,6 +10,8 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.Forwarded;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.RaftCore;
+import io.cairn.consensusraft.core.Recovered;
+import io.cairn.simulator.check.RaftDecisions;
 import io.cairn.spi.environment.InvariantViolation;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Invariants that must hold after every step, checked with access to all members and their disks.
@@ -38,8 +41,18 @@ final class CoreInvariants {
   private final TreeSet<String> acknowledgedOrigins = new TreeSet<>();
   private long acknowledged;
 
+  /**
+   * Null in a copy. These checks depend on the order of earlier steps, so the explorer could not
+   * recognize equal states.
+   */
+  private @Nullable RaftDecisions decisions;
+
+  private final TreeMap<String, RaftDecisions.ReadStart> readStarts = new TreeMap<>();
+
   CoreInvariants(CoreCluster cluster) {
     this(cluster, new TreeMap<>());
+    decisions =
+        new RaftDecisions(wrong -> check(false, () -> wrong.promise() + " " + wrong.what()));
   }
 
   private CoreInvariants(CoreCluster cluster, Map<String, Integer> reached) {
@@ -89,11 +102,24 @@ final class CoreInvariants {
     return acknowledgedOrigins.contains(origin.toString());
   }
 
-  void readBegins(String origin) {
-    readsBegun.put(origin, acknowledged);
+  void started(CoreMember member, Recovered recovered) {
+    if (decisions != null) {
+      decisions.started(member.id, recovered);
+    }
   }
 
-  void readable(String origin, long index) {
+  void readBegins(String origin) {
+    readsBegun.put(origin, acknowledged);
+    if (decisions != null) {
+      readStarts.put(origin, decisions.readStarts());
+    }
+  }
+
+  void readable(CoreMember member, String origin, long index) {
+    RaftDecisions.ReadStart start = readStarts.remove(origin);
+    if (decisions != null && start != null) {
+      decisions.readAnswered(member.id, start, index);
+    }
     reach("read answered");
     check(index >= readsBegun.getOrDefault(origin, 0L), () -> "I9 read " + origin + " is stale");
   }
@@ -116,6 +142,9 @@ final class CoreInvariants {
     RoleView role = effects.role();
     RaftCore core = member.core();
     String name = "n" + member.id;
+    if (decisions != null) {
+      decisions.stepped(core, effects);
+    }
     // I4: terms never decrease.
     check(role.term() >= member.term, () -> "I4 the term of " + name + " fell");
     check(role.commit() >= member.commit, () -> "I4 the commit index of " + name + " fell");

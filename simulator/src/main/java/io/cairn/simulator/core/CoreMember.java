@@ -135,19 +135,18 @@ final class CoreMember {
   void start(Rng rng) {
     state = engine;
     List<Entry> entries = loaded(diskLog.tailMap(engine.index(), false).values());
-    core =
-        RaftCore.start(
-            new Recovered(
-                id,
-                incarnation,
-                diskState,
-                engine.configuration(),
-                engine.index(),
-                engine.term(),
-                Math.min(diskCut, engine.index()),
-                entries),
-            settings,
-            rng);
+    Recovered recovered =
+        new Recovered(
+            id,
+            incarnation,
+            diskState,
+            engine.configuration(),
+            engine.index(),
+            engine.term(),
+            Math.min(diskCut, engine.index()),
+            entries);
+    cluster.invariants().started(this, recovered);
+    core = RaftCore.start(recovered, settings, rng);
     commit = core.role().commit();
     term = core.role().term();
     step(List.of());
@@ -279,7 +278,7 @@ final class CoreMember {
 
   private void readable(String origin, long index) {
     reads.add(origin + "@" + index);
-    cluster.invariants().readable(origin, index);
+    cluster.invariants().readable(this, origin, index);
   }
 
   private void release() {

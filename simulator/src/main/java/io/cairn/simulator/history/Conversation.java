@@ -33,7 +33,9 @@ public record Conversation(int client, long member, List<Said> messages) {
     /** Compaction has ended a watcher, whose id stays in use until it is cancelled. */
     COMPACTED,
     /** A watcher has been cancelled. */
-    CANCELED
+    CANCELED,
+    /** A watcher has been cancelled because its user may no longer read its range. */
+    REVOKED
   }
 
   /**

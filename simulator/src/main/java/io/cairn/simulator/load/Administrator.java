@@ -23,6 +23,11 @@ import java.util.List;
 @OnLane("simulation")
 public final class Administrator {
   private static final List<String> ROLES = List.of("r1", "r2", "r3");
+
+  /** Adjacent ranges that together are the prefix "k", so that a user can lose a part of it. */
+  private static final List<KeyRange> PARTS =
+      List.of(range("k", "kb"), range("kb", "kd"), range("kd", "l"));
+
   private static final int SETUP_MILLIS = 30;
   private static final int CHANGES_PER_RUN = 60;
   private static final long MILLI = 1_000_000;
@@ -52,6 +57,11 @@ public final class Administrator {
     for (String role : ROLES) {
       setup.add(new AuthRequest.RoleAdd(role));
       setup.add(grant(role));
+    }
+    for (KeyRange part : PARTS) {
+      setup.add(
+          new AuthRequest.RoleGrantPermission(
+              ROLES.getFirst(), new Permission(Permission.Kind.READWRITE, part)));
     }
     for (int client = 1; client <= users; client++) {
       add(Users.of(client));
@@ -139,12 +149,18 @@ public final class Administrator {
 
   /** Few enough for revocations to hit what was granted. */
   private KeyRange range() {
-    return switch (rng.below(5)) {
+    return switch (rng.below(10)) {
       case 0 -> KeyRange.ALL;
       case 1 -> KeyRange.prefix(Bytes.utf8("k"));
       case 2 -> KeyRange.prefix(Bytes.utf8("w"));
-      case 3 -> new KeyRange(Bytes.utf8("ka"), Bytes.utf8("kc"));
-      default -> KeyRange.single(Bytes.utf8("ka"));
+      case 3 -> range("ka", "kc");
+      case 4 -> KeyRange.single(Bytes.utf8("ka"));
+      case 5 -> KeyRange.from(Bytes.utf8("kc"));
+      default -> PARTS.get(rng.below(PARTS.size()));
     };
+  }
+
+  private static KeyRange range(String key, String end) {
+    return new KeyRange(Bytes.utf8(key), Bytes.utf8(end));
   }
 }

@@ -37,6 +37,11 @@ public final class Credentials {
     return new Credentials(null, false);
   }
 
+  /** A client with the certificate of root. */
+  public static Credentials ofRoot() {
+    return new Credentials(Users.ROOT, true);
+  }
+
   /** A client that acts as its {@linkplain Users user}. */
   public static Credentials ofUser(int client) {
     return new Credentials(Users.of(client), client % 2 == 0);
@@ -51,13 +56,23 @@ public final class Credentials {
    *
    * @param executor where the request goes on once the member knows the token
    */
-  Caller caller(Executor executor) {
+  Caller caller(boolean requireLeader, Executor executor, AnswerRoom room) {
     return user == null
         ? Caller.LOCAL
-        : new Caller(token, hasCertificate ? user : null, false, false, new EndlessCall(executor));
+        : new Caller(
+            token,
+            hasCertificate ? user : null,
+            requireLeader,
+            false,
+            new EndlessCall(executor, room));
   }
 
-  private record EndlessCall(Executor executor) implements Caller.Call {
+  /** The user that a caller made now acts as; empty if it is anonymous. */
+  String user() {
+    return lackToken() ? "" : Objects.requireNonNullElse(user, Users.ROOT);
+  }
+
+  private record EndlessCall(Executor executor, AnswerRoom room) implements Caller.Call {
     @Override
     public boolean ended() {
       return false;
@@ -66,11 +81,6 @@ public final class Credentials {
     @Override
     public void onEnd(Runnable action) {
       // Never ends, so the action never runs.
-    }
-
-    @Override
-    public AnswerRoom room() {
-      return AnswerRoom.UNBOUNDED;
     }
   }
 
@@ -89,7 +99,7 @@ public final class Credentials {
             member
                 .kernel()
                 .auth()
-                .execute(caller(Runnable::run), request)
+                .execute(caller(false, Runnable::run, AnswerRoom.UNBOUNDED), request)
                 .whenComplete((result, _) -> {
                   if (result instanceof AuthResult.Token issued) {
                     cluster.reached().count("logins");

@@ -10,6 +10,7 @@ import io.cairn.simulator.history.Call;
 import io.cairn.simulator.history.Outcome;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
 import io.cairn.virtualtime.EventQueue;
@@ -149,9 +150,14 @@ public final class LoadClient {
   }
 
   private void begin(SimulatedMember member, Call call, long operation, MemberLife life) {
-    Caller caller = credentials.caller(task -> member.call(operation, task));
-    CompletionStage<?> answer = send(member.kernel(), caller, call);
+    AnswerRoom room = rng.below(2) == 0 ? AnswerRoom.UNBOUNDED : new ScarceRoom();
+    Caller caller = credentials.caller(false, task -> member.call(operation, task), room);
+    long calledAt = cluster.kernelDecisions().now();
+    CompletionStage<?> answer = send(member, caller, call);
     answer.whenComplete((response, failure) -> {
+      if (response != null) {
+        cluster.kernelDecisions().answers(member, call, calledAt, response);
+      }
       Outcome outcome = outcome(response, failure);
       // The answer travels; it may still be lost with the member.
       queue.after(
@@ -165,9 +171,10 @@ public final class LoadClient {
     });
   }
 
-  private static CompletionStage<?> send(Kernel kernel, Caller caller, Call call) {
+  private CompletionStage<?> send(SimulatedMember member, Caller caller, Call call) {
+    Kernel kernel = member.kernel();
     return switch (call) {
-      case Call.Range(var range) -> kernel.kv().range(caller, range);
+      case Call.Range(var range) -> RangeCall.send(cluster, member, rng, caller, range);
       case Call.Put(var put) -> kernel.kv().put(caller, put);
       case Call.Delete(var delete) -> kernel.kv().delete(caller, delete);
       case Call.Txn(var txn) -> kernel.kv().txn(caller, txn);

@@ -26,6 +26,15 @@ public final class RandomCalls {
 
   private static final int LEASES = 6;
 
+  /**
+   * The other leases are renewed or revoked only every few seconds, so that they collect keys, are
+   * checkpointed and expire.
+   */
+  private static final int BUSY_LEASES = 4;
+
+  /** A client that pauses this long between its calls treats all leases alike. */
+  private static final int QUIET_MICROS = 250_000;
+
   /** Some sectors of a disk, so that writes can be torn. */
   private static final int LONG_VALUE = 1500;
 
@@ -91,9 +100,11 @@ public final class RandomCalls {
   }
 
   private Bytes key() {
-    return oneIn(8)
-        ? Bytes.utf8("w%03d".formatted(rng.below(WIDE_KEYS)))
-        : Bytes.utf8("k" + (char) ('a' + rng.below(mix.keys())));
+    return oneIn(8) ? wideKey() : Bytes.utf8("k" + (char) ('a' + rng.below(mix.keys())));
+  }
+
+  private Bytes wideKey() {
+    return Bytes.utf8("w%03d".formatted(rng.below(WIDE_KEYS)));
   }
 
   private Bytes value() {
@@ -108,10 +119,14 @@ public final class RandomCalls {
     return 1L + rng.below(LEASES);
   }
 
+  private long busyLeaseId() {
+    return rng.below(QUIET_MICROS) < mix.thinkMicros() ? leaseId() : 1L + rng.below(BUSY_LEASES);
+  }
+
   private KeyRange keyRange() {
     return switch (rng.below(12)) {
       case 0 -> KeyRange.prefix(Bytes.utf8("k"));
-      case 1 -> new KeyRange(Bytes.utf8("w"), Bytes.utf8("w%03d".formatted(rng.below(WIDE_KEYS))));
+      case 1 -> new KeyRange(Bytes.utf8("w"), wideKey());
       case 2 -> oneIn(3) ? KeyRange.ALL : KeyRange.from(key());
       case 3 -> new KeyRange(key(), key());
       default -> KeyRange.single(key());
@@ -225,10 +240,15 @@ public final class RandomCalls {
   }
 
   private Call lease() {
-    return switch (rng.below(6)) {
+    return switch (rng.below(8)) {
       case 0, 1 -> new Call.Grant(leaseId(), 1L + rng.below(mix.leaseSeconds()));
-      case 2 -> new Call.Revoke(leaseId());
-      default -> new Call.KeepAlive(leaseId());
+      case 2 -> new Call.Revoke(busyLeaseId());
+      case 3, 4 -> {
+        // Wide keys are rarely overwritten, so they stay attached.
+        long quiet = 1L + BUSY_LEASES + rng.below(LEASES - BUSY_LEASES);
+        yield new Call.Put(new PutRequest(wideKey(), value(), quiet, false, false, false));
+      }
+      default -> new Call.KeepAlive(busyLeaseId());
     };
   }
 }

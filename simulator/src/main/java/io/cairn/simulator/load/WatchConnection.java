@@ -6,14 +6,15 @@ import io.cairn.simulator.cluster.InvariantFailure;
 import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.environment.MemberLife;
-import io.cairn.simulator.history.Users;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchMessage;
+import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
 import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayDeque;
@@ -45,6 +46,7 @@ final class WatchConnection {
   private final MemberLife life;
   private final int readyBytes;
   private final Runnable client;
+  private final WatchPermissions permissions;
 
   /** On their way from the client, or not read by the member yet. */
   private final Deque<Consumer<WatchStream>> requests = new ArrayDeque<>();
@@ -76,7 +78,7 @@ final class WatchConnection {
       SimulatedCluster cluster,
       Rng rng,
       SimulatedMember member,
-      boolean requireLeader,
+      Credentials credentials,
       int readyBytes,
       Runnable client) {
     this.cluster = cluster;
@@ -86,11 +88,13 @@ final class WatchConnection {
     this.life = member.life();
     this.readyBytes = readyBytes;
     this.client = client;
+    this.permissions = new WatchPermissions(cluster, member, credentials.user());
+    Caller caller = credentials.caller(rng.below(4) == 0, life::enter, AnswerRoom.UNBOUNDED);
     life.whenOver(() -> {
       messages.clear();
       end();
     });
-    travel("watch call", () -> life.enter(() -> open(requireLeader)));
+    travel("watch call", () -> life.enter(() -> open(caller)));
   }
 
   /** The member at the other end. */
@@ -105,6 +109,13 @@ final class WatchConnection {
   }
 
   // The client's end.
+
+  void create(WatchRequest request) {
+    send(open -> {
+      permissions.requested(request);
+      open.create(request);
+    });
+  }
 
   void send(Consumer<WatchStream> request) {
     requests.add(request);
@@ -149,13 +160,12 @@ final class WatchConnection {
 
   // The member's end.
 
-  private void open(boolean requireLeader) {
+  private void open(Caller caller) {
     if (over || !member.isUp()) {
       end();
       return;
     }
-    // It may see everything: permissions are for the clients that call.
-    Caller caller = new Caller(null, Users.ROOT, requireLeader, false, Caller.Call.ENDLESS);
+
     try {
       stream = member.kernel().watch().open(caller, this::wake);
     } catch (StoreException refused) {
@@ -215,6 +225,7 @@ final class WatchConnection {
         return;
       }
       checkMemory();
+      permissions.sends(message);
       messages.add(message);
       waitingBytes += sizeOf(message);
       dropped = message instanceof WatchMessage.Events && !isReady() && rng.below(4) == 0;

@@ -2,18 +2,18 @@
 package io.cairn.simulator.load;
 
 import io.cairn.kernel.state.State;
-import io.cairn.simulator.cluster.InvariantFailure;
 import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.history.Conversation;
 import io.cairn.simulator.history.Conversation.Kind;
 import io.cairn.simulator.history.Conversation.Said;
+import io.cairn.simulator.history.Outcome;
 import io.cairn.simulator.history.Watching;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.WatchMessage;
-import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
 import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayDeque;
@@ -44,6 +44,7 @@ public final class WatchingClient {
   private static final int SLOWNESS = 200;
   private static final int STOPS_ONE_IN = 20;
   private static final int ASK_AGAIN_MILLIS = 200;
+  private static final int RETRY_MILLIS = 600;
   private static final int STOP_MILLIS = 60_000;
 
   /** How a client reads its messages. */
@@ -74,6 +75,7 @@ public final class WatchingClient {
   private final Habits habits;
   private final int readyBytes;
   private final List<WatchedRange> wanted = new ArrayList<>();
+  private Credentials credentials;
   private boolean settles;
   private boolean stopped;
 
@@ -98,7 +100,13 @@ public final class WatchingClient {
 
   /** A client that has not begun. */
   public WatchingClient(
-      SimulatedCluster cluster, Recorder recorder, Rng rng, int number, Habits habits) {
+      SimulatedCluster cluster,
+      Recorder recorder,
+      Rng rng,
+      int number,
+      Habits habits,
+      Credentials credentials) {
+    this.credentials = credentials;
     this.cluster = cluster;
     this.queue = cluster.queue();
     this.recorder = recorder;
@@ -233,8 +241,7 @@ public final class WatchingClient {
         cluster.reached().count("watches from the oldest revision");
       }
       asked.add(range);
-      WatchRequest request = range.request(0);
-      open.send(stream -> stream.create(request));
+      open.create(range.request(0));
     }
   }
 
@@ -261,9 +268,12 @@ public final class WatchingClient {
       return;
     }
     SimulatedMember member = up.get(rng.below(up.size()));
+    if (credentials.lackToken()) {
+      credentials.logIn(cluster, member); // The next stream uses the token.
+    }
     connection =
         new WatchConnection(
-            cluster, rng, member, rng.below(4) == 0, settles ? 1 << 20 : readyBytes, this::awake);
+            cluster, rng, member, credentials, settles ? 1 << 20 : readyBytes, this::awake);
     wanted.forEach(this::create);
   }
 
@@ -343,10 +353,13 @@ public final class WatchingClient {
         range.created(revision);
         watchers.put(id, range);
       }
-      case WatchMessage.Refused refused ->
-          cluster.found(new InvariantFailure("refusals", "a watcher is " + refused));
+      case WatchMessage.Refused refused -> {
+        cluster.reached().count("watchers refused");
+        retry(asked.remove(), refused.reason(), from);
+      }
       case WatchMessage.Canceled canceled -> {
-        said(id, canceled.compactRevision() > 0 ? Kind.COMPACTED : Kind.CANCELED, 0);
+        Kind end = canceled.reason() != null ? Kind.REVOKED : Kind.CANCELED;
+        said(id, canceled.compactRevision() > 0 ? Kind.COMPACTED : end, 0);
         canceled(canceled, from);
       }
       case WatchMessage.Events events -> {
@@ -402,10 +415,38 @@ public final class WatchingClient {
       }
     }
     range.record(number, from.member().id(), recorder);
-    if (canceled.compactRevision() > 0 || rng.below(2) == 0 || wanted.size() == 1) {
+    Reason denied = canceled.reason();
+    if (denied != null) {
+      cluster.reached().count("watchers that lost their permission");
+      retry(range, denied, from);
+    } else if (canceled.compactRevision() > 0 || rng.below(2) == 0 || wanted.size() == 1) {
       create(range);
     } else {
       wanted.remove(range);
     }
+  }
+
+  /**
+   * Asks for a refused watcher again after a while, on a new stream if the token was refused. After
+   * the faults the permissions no longer change, so the client becomes root to catch up.
+   */
+  private void retry(WatchedRange range, Reason reason, WatchConnection from) {
+    credentials.note(new Outcome.No(reason));
+    queue.after(
+        rng.below(RETRY_MILLIS) * MILLI,
+        "watcher tries again",
+        () -> {
+          if (connection != from) {
+            return; // The next stream asks for all watchers.
+          }
+          if (settles) {
+            credentials = Credentials.ofRoot();
+          } else if (reason instanceof Reason.PermissionDenied) {
+            create(range);
+            return;
+          }
+          hangUp();
+          later();
+        });
   }
 }

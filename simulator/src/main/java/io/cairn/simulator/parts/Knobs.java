@@ -48,6 +48,7 @@ public record Knobs(
     int longestValueBytes) {
   private static final int FRAGMENT_BYTES = 1 << 19;
   private static final int RECENT_BYTES = 1 << 16;
+  private static final int SHORT_SEGMENT_BYTES = 8 << 10;
 
   /** With sizes for watchers that nothing in a simulation reaches. */
   public Knobs(
@@ -131,6 +132,29 @@ public record Knobs(
         fragmentBytes,
         recentBytes,
         bytes);
+  }
+
+  /** The same with so little log that a member needs a snapshot after a short absence. */
+  public Knobs withShortLog() {
+    return new Knobs(
+        heartbeatMillis,
+        electionMillis,
+        SHORT_SEGMENT_BYTES,
+        entriesForOthers,
+        appendBytes,
+        inflight,
+        0,
+        flushOperations,
+        flushBytes,
+        flushMillis,
+        unflushedBytes,
+        Math.min(barrierBytes, SHORT_SEGMENT_BYTES),
+        progressMillis,
+        requestMillis,
+        probePerMille,
+        fragmentBytes,
+        recentBytes,
+        longestValueBytes);
   }
 
   /** Draws every knob. */

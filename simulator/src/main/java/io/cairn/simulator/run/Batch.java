@@ -11,8 +11,8 @@ import java.util.TreeMap;
 @OnLane("owner")
 public final class Batch {
   /**
-   * What must come about in every batch of a few hundred seeds: a fault that never happens, or a
-   * path that is never taken, tests nothing.
+   * What must come about in every batch of 500 seeds: a fault that never happens, or a path that is
+   * never taken, tests nothing.
    */
   public static final List<String> MUST_REACH =
       List.of(
@@ -60,6 +60,7 @@ public final class Batch {
           "logins",
           "log: removed the torn end of the log",
           "log: compacted the log",
+          "leases checkpointed",
           "leases expired",
           "leases expired under a later leader",
           "leases promised",
@@ -78,14 +79,19 @@ public final class Batch {
           "probe apply.decode-again",
           "probe lease.revoke-late",
           "promotions",
+          "range streams continued",
+          "ranges read twice",
           "removals",
           "removed members that stopped",
           "runs with healthy members",
           "search ok",
+          "secondary cache in use",
           "small tables compared",
           "states installed",
+          "states installed with a checkpointed lease",
           "wiped members that were refused",
           "watchers cancelled by clients",
+          "watchers that lost their permission",
           "watches cancelled by compaction",
           "watches from the oldest revision",
           "watches resumed",

@@ -3,6 +3,7 @@ package io.cairn.simulator.run;
 
 import io.cairn.simulator.load.Mix;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -69,6 +70,9 @@ public final class Minimizer {
     while (best.clients() > 1
         && attempt(
             best.withLoad(best.clients() - 1, best.watchers(), best.mix()), "a client less")) {}
+    if (!best.scale().equals(Scale.FULL)) {
+      attempt(best.withScale(Scale.FULL), "full scale");
+    }
     if (best.users()) {
       attempt(best.withUsers(false), "no users");
     }

@@ -3,6 +3,7 @@ package io.cairn.simulator.run;
 
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
+import io.cairn.spi.environment.Scale;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param users whether clients act as users, whose roles and permissions change meanwhile
  * @param millis how long faults go on
  * @param knobs sizes and periods of members
+ * @param scale how much the constants of the product are reduced
  * @param mix what clients do
  * @param faults what happens when, ascending
  */
@@ -35,6 +37,7 @@ public record Plan(
     boolean users,
     long millis,
     Knobs knobs,
+    Scale scale,
     Mix mix,
     List<Fault.Timed> faults) {
   /** Copies the list. */
@@ -45,7 +48,7 @@ public record Plan(
   /** The same with other faults. */
   public Plan withFaults(List<Fault.Timed> others) {
     return new Plan(
-        seed, members, clients, watchers, idlePercent, users, millis, knobs, mix, others);
+        seed, members, clients, watchers, idlePercent, users, millis, knobs, scale, mix, others);
   }
 
   /** The same with another load. */
@@ -59,6 +62,7 @@ public record Plan(
         users,
         millis,
         knobs,
+        scale,
         otherMix,
         faults);
   }
@@ -66,17 +70,23 @@ public record Plan(
   /** The same with access control on or off. */
   public Plan withUsers(boolean others) {
     return new Plan(
-        seed, members, clients, watchers, idlePercent, others, millis, knobs, mix, faults);
+        seed, members, clients, watchers, idlePercent, others, millis, knobs, scale, mix, faults);
+  }
+
+  /** The same at another scale. */
+  public Plan withScale(Scale other) {
+    return new Plan(
+        seed, members, clients, watchers, idlePercent, users, millis, knobs, other, mix, faults);
   }
 
   /** The same, shorter. */
   public Plan withMillis(long others) {
     return new Plan(
-        seed, members, clients, watchers, idlePercent, users, others, knobs, mix, faults);
+        seed, members, clients, watchers, idlePercent, users, others, knobs, scale, mix, faults);
   }
 
   /** Whether nothing befalls the members but that leadership moves from one to another. */
-  boolean leavesMembersHealthy() {
+  static boolean leaveMembersHealthy(List<Fault.Timed> faults) {
     return faults.stream().allMatch(timed -> timed.fault() instanceof Fault.Transfer);
   }
 
@@ -108,6 +118,11 @@ public record Plan(
                 knobs.fragmentBytes(),
                 knobs.recentBytes(),
                 knobs.longestValueBytes()));
+    if (!scale.equals(Scale.FULL)) {
+      lines.add(
+          "scale count=%d bytes=%d time=%d"
+              .formatted(scale.countMax(), scale.bytesDivisor(), scale.timeDivisor()));
+    }
     StringBuilder kinds = new StringBuilder();
     mix.kinds().forEach(kind -> kinds.append(' ').append(kind));
     lines.add(
@@ -128,7 +143,7 @@ public record Plan(
     for (String line : lines) {
       List<String> words = List.of(line.strip().split(" +", -1));
       switch (words.getFirst()) {
-        case "schedule", "cluster" -> fields.take(words);
+        case "schedule", "cluster", "scale" -> fields.take(words);
         case "knobs" -> knobs = knobs(words);
         case "mix" -> {
           fields.take(words);
@@ -159,6 +174,10 @@ public record Plan(
         fields.numberOr("users", 0) != 0,
         fields.number("millis"),
         knobs,
+        new Scale(
+            (int) fields.numberOr("count", Scale.FULL.countMax()),
+            (int) fields.numberOr("bytes", 1),
+            (int) fields.numberOr("time", 1)),
         new Mix(
             kinds,
             (int) fields.number("keys"),

@@ -83,19 +83,19 @@ public final class Simulation {
   public static Outcome run(Plan plan) {
     Simulation simulation = new Simulation(plan, Parts.ofCairn());
     simulation.cores();
-    return simulation.run();
+    return plan.scale().call(simulation::run);
   }
 
   /** Runs a plan with members made of these parts; everything that is wrong is in the outcome. */
   public static Outcome run(Plan plan, Parts parts) {
-    return new Simulation(plan, parts).run();
+    return plan.scale().call(new Simulation(plan, parts)::run);
   }
 
   private Outcome run() {
     try {
       faults();
       clients.forEach(LoadClient::stop);
-      if (plan.leavesMembersHealthy()) {
+      if (Plan.leaveMembersHealthy(plan.faults())) {
         awaitAnswers("L7");
         mustBeAnswered = recorder.operationCount();
       }
@@ -181,7 +181,7 @@ public final class Simulation {
               plan.mix(),
               rng.split("client " + i),
               i,
-              plan.users() ? Credentials.ofUser(i) : Credentials.ofProcess());
+              plan.users() ? Credentials.ofUser(i) : Credentials.ofRoot());
       clients.add(client);
       client.start();
     }
@@ -189,7 +189,12 @@ public final class Simulation {
       Rng dice = rng.split("watcher " + i);
       WatchingClient watcher =
           new WatchingClient(
-              cluster, recorder, dice, FIRST_WATCHER + i, habits(dice.split("habits")));
+              cluster,
+              recorder,
+              dice,
+              FIRST_WATCHER + i,
+              habits(dice.split("habits")),
+              plan.users() ? Credentials.ofUser(1 + i % plan.clients()) : Credentials.ofRoot());
       watchers.add(watcher);
       watcher.start();
     }
@@ -321,6 +326,13 @@ public final class Simulation {
     cluster.network().heal();
     List<SimulatedMember> repaired = new ArrayList<>();
     await("L4", "members do not agree", 400, () -> agree(repairs.repairAllMembers(repaired)));
+    if (plan.mix().leaseSeconds() <= Mix.LEASE_SECONDS) {
+      await(
+          "L8",
+          "leases that are not renewed do not expire",
+          400,
+          () -> haveNoLeases(repairs.repairAllMembers(repaired)));
+    }
     await(
         "L5",
         "a member with a wiped or older directory is not refused",
@@ -352,6 +364,10 @@ public final class Simulation {
           400,
           () -> watcher.hasNotice(revision));
     }
+  }
+
+  private boolean haveNoLeases(List<SimulatedMember> members) {
+    return agree(members) && members.getFirst().kernel().leases().listLeases().isEmpty();
   }
 
   private boolean agree(List<SimulatedMember> members) {

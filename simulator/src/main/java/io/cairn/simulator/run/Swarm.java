@@ -6,6 +6,7 @@ import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scale;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -31,6 +32,12 @@ public final class Swarm {
   private static final int LEASE_THINK_MICROS = 1_500_000;
   private static final int LEASE_SECONDS = 700;
   private static final int WATCH_THINK_MICROS = 350_000;
+
+  /** Five minutes become one second. */
+  private static final int TIME_DIVISOR_MAX = 300;
+
+  /** With a call this often, a short log is overwritten within a second. */
+  private static final int BUSY_MICROS = 3_000;
 
   private static final int LONGEST_VALUE = 1_000_000;
   private static final int SEGMENT_FOR_LONG_VALUES = 4 << 20;
@@ -60,7 +67,43 @@ public final class Swarm {
     if (millis == LONG_MILLIS && rng.split("leases").below(3) == 0) {
       return leases(seed);
     }
-    return plan(seed, rng, shape, members, millis);
+    Plan plan = plan(seed, rng, shape, members, millis);
+    Rng snapshots = rng.split("snapshots");
+    return millis == SHORT_MILLIS && members >= 3 && snapshots.below(4) == 0
+        ? withSnapshots(plan, snapshots)
+        : plan;
+  }
+
+  /**
+   * The same plan with members that are absent in turn, so that they need snapshots, and with state
+   * that takes minutes to arise in production, such as the checkpoints of leases.
+   */
+  private static Plan withSnapshots(Plan plan, Rng dice) {
+    // Clients hardly get to write under many classes of faults at once, so there is only one more.
+    List<Fault.Timed> faults = new ArrayList<>();
+    Fault.Kind[] all = Fault.Kind.values();
+    Fault.Kind kind = all[dice.below(all.length)];
+    new Swarm(dice.split("nemesis"), plan.members(), plan.millis()).drawClass(kind, faults);
+    for (long at = 1_000; at < plan.millis(); at += 2_000) {
+      long member = 1L + dice.below(plan.members());
+      faults.add(new Fault.Timed(at, new Fault.Crash(member, false)));
+      faults.add(new Fault.Timed(at + 1_500, new Fault.Restart(member)));
+    }
+    faults.sort(Comparator.comparingLong(Fault.Timed::atMillis));
+    Set<Mix.Kind> kinds = EnumSet.of(Mix.Kind.LEASE);
+    kinds.addAll(plan.mix().kinds());
+    return new Plan(
+        plan.seed(),
+        plan.members(),
+        plan.clients(),
+        plan.watchers(),
+        plan.idlePercent(),
+        plan.users(),
+        plan.millis(),
+        plan.knobs().withShortLog(),
+        new Scale(2 << dice.below(2), plan.scale().bytesDivisor(), TIME_DIVISOR_MAX),
+        new Mix(kinds, plan.mix().keys(), BUSY_MICROS * plan.clients(), Mix.LEASE_SECONDS),
+        faults);
   }
 
   /**
@@ -76,6 +119,7 @@ public final class Swarm {
     }
     Set<Mix.Kind> kinds = EnumSet.of(Mix.Kind.PUT, Mix.Kind.LEASE);
     return drawn
+        .withScale(Scale.FULL)
         .withFaults(pauses)
         .withLoad(
             drawn.clients(),
@@ -101,6 +145,7 @@ public final class Swarm {
         false,
         drawn.millis(),
         drawn.knobs().withLongValues(LONGEST_VALUE, SEGMENT_FOR_LONG_VALUES),
+        Scale.FULL,
         new Mix(kinds, 12, WATCH_THINK_MICROS, Mix.LEASE_SECONDS),
         drawn.faults());
   }
@@ -114,6 +159,10 @@ public final class Swarm {
   private static Plan plan(long seed, Rng rng, Rng shape, int members, long millis) {
     Swarm swarm = new Swarm(rng.split("nemesis"), members, millis);
     swarm.draw();
+    Knobs knobs = Knobs.draw(rng.split("knobs"));
+    // A snapshot may leave a call without an answer, which L7 forbids among healthy members.
+    boolean shortLog =
+        !Plan.leaveMembersHealthy(swarm.faults) && rng.split("short log").below(2) == 0;
     return new Plan(
         seed,
         members,
@@ -122,9 +171,18 @@ public final class Swarm {
         IDLE_PERCENT,
         rng.split("users").below(4) == 0,
         millis,
-        Knobs.draw(rng.split("knobs")),
+        shortLog ? knobs.withShortLog() : knobs,
+        millis == SHORT_MILLIS ? drawScale(rng.split("scale")) : Scale.FULL,
         Mix.draw(rng.split("mix")).slower(millis == LONG_MILLIS ? LONG_THINKING : 1),
         swarm.faults);
+  }
+
+  /** Counts, sizes and periods are each reduced in two of three plans, independently. */
+  private static Scale drawScale(Rng rng) {
+    return new Scale(
+        rng.below(3) == 0 ? Scale.FULL.countMax() : 2 << rng.below(3),
+        rng.below(3) == 0 ? 1 : 64 << (2 * rng.below(3)),
+        rng.below(3) == 0 ? 1 : TIME_DIVISOR_MAX >> rng.below(2));
   }
 
   private void draw() {

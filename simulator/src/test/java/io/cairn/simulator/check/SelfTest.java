@@ -71,6 +71,40 @@ final class SelfTest {
   }
 
   @Test
+  void watchCheckNamesAPreviousValueThatWasNotRequested() {
+    History history =
+        parse(
+            List.of(
+                "log 10 put k a",
+                "log 20 put k b",
+                "watch c1@1 k from=3 created=1 : @3 put k=b/2/3/2/0 was k=a/2/2/1/0"));
+
+    assertThat(Checks.run(CLUSTER, history, STEPS).violations())
+        .singleElement()
+        .extracting(Violation::what)
+        .asString()
+        .contains(
+            "revision 3, event 0: the previous key-value differs",
+            "expected none, received KeyValue[key=k");
+  }
+
+  @Test
+  void watchCheckNamesTheOffsetAtWhichLongValuesDiffer() {
+    String value = "v".repeat(1000);
+    History history =
+        parse(
+            List.of(
+                "log 10 put k " + value + "a",
+                "watch c1@1 k from=2 created=1 : @2 put k=" + value + "b/2/2/1/0"));
+
+    assertThat(Checks.run(CLUSTER, history, STEPS).violations())
+        .singleElement()
+        .extracting(Violation::what)
+        .asString()
+        .contains("revision 2, event 0: the key-value differs at byte 1012");
+  }
+
+  @Test
   void libraryIsLargeAndNamesDiffer() throws IOException {
     List<String> names = pairs().map(Pair::name).toList();
 

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.simulator.RunSeeds;
 import io.cairn.simulator.command.CairnSim;
+import io.cairn.simulator.load.Mix;
+import io.cairn.simulator.parts.Knobs;
+import io.cairn.spi.environment.Scale;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -12,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,45 @@ final class SimulationTest {
     assertThat(outcome.violations()).isEmpty();
     assertThat(outcome.reached())
         .containsKeys("checkpoints of leases taken back", "fault pause", "leases checkpointed");
+  }
+
+  @Test
+  void reducedScaleReachesWhatNeedsMinutesAndGigabytesInProduction() {
+    List<Fault.Timed> absences = new ArrayList<>();
+    for (long at = 1_000; at < 20_000; at += 2_000) {
+      absences.add(new Fault.Timed(at, new Fault.Crash(3, false)));
+      absences.add(new Fault.Timed(at + 1_500, new Fault.Restart(3)));
+    }
+    Knobs knobs =
+        new Knobs(50, 500, 0, 10, 2_000, 4, 0, 10, 2_000, 30, 20_000, 5_000, 1_000, 3_000, 0)
+            .withWatchSizes(1_000, 500)
+            .withShortLog();
+    Mix mix =
+        new Mix(
+            EnumSet.of(Mix.Kind.PUT, Mix.Kind.RANGE, Mix.Kind.LEASE), 12, 4_000, Mix.LEASE_SECONDS);
+
+    Outcome outcome =
+        Simulation.run(
+            new Plan(1, 3, 2, 0, 0, false, 20_000, knobs, new Scale(2, 256, 300), mix, absences));
+
+    assertThat(outcome.violations()).isEmpty();
+    assertThat(outcome.reached())
+        .containsKeys(
+            "range streams continued",
+            "ranges read twice",
+            "secondary cache in use",
+            "states installed with a checkpointed lease");
+  }
+
+  @Test
+  void watchersOfUsersAreRefusedAndLoseTheirPermission() {
+    Plan drawn = Swarm.shortPlan(1, 1).withFaults(List.of()).withUsers(true);
+
+    Outcome outcome = Simulation.run(drawn.withLoad(2, 8, drawn.mix().slower(4)));
+
+    assertThat(outcome.violations()).isEmpty();
+    assertThat(outcome.reached())
+        .containsKeys("watchers refused", "watchers that lost their permission");
   }
 
   @Test

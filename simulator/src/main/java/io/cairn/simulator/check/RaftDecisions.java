@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.check;
+
+import io.cairn.consensusraft.core.Configuration;
+import io.cairn.consensusraft.core.Effects;
+import io.cairn.consensusraft.core.Effects.Persist;
+import io.cairn.consensusraft.core.Effects.RoleKind;
+import io.cairn.consensusraft.core.Effects.RoleView;
+import io.cairn.consensusraft.core.Entry;
+import io.cairn.consensusraft.core.EntryKind;
+import io.cairn.consensusraft.core.Message;
+import io.cairn.consensusraft.core.RaftCore;
+import io.cairn.consensusraft.core.Recovered;
+import io.cairn.spi.environment.OnLane;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the decisions of Raft cores around a change of leader: D1 to D5 of docs/simulator.md.
+ *
+ * <p>A wrong vote or an unconfirmed read does harm only if several other things go wrong at the
+ * same time. These checks fail at the wrong decision itself. They see only the effects of each
+ * step, and a step may have several inputs, so a decision may rest on the state before or after the
+ * step.
+ */
+@OnLane("simulation")
+public final class RaftDecisions {
+  /** The last entry of a log. */
+  private record Position(long term, long index) {
+    boolean isBehind(Position other) {
+      return term != other.term ? term < other.term : index < other.index;
+    }
+  }
+
+  private record Campaign(long candidate, long term) {}
+
+  /**
+   * The start of a read.
+   *
+   * @param step the number of steps of all cores until then
+   * @param commit the highest commit index of any leader until then
+   */
+  public record ReadStart(long step, long commit) {}
+
+  /** What is known of one process. */
+  private static final class CoreProcess {
+    private Position last;
+    private Configuration configuration;
+
+    /** Null before the first step. */
+    private @Nullable RoleView role;
+
+    /** The first entry that it appended as the leader of its term. */
+    private long firstOfTerm;
+
+    /** The candidate that it voted for, by term. */
+    private final Map<Long, Long> votes = new TreeMap<>();
+
+    CoreProcess(Position last, Configuration configuration) {
+      this.last = last;
+      this.configuration = configuration;
+    }
+
+    boolean leadsIn(long term) {
+      return role != null && role.kind() == RoleKind.LEADER && role.term() == term;
+    }
+  }
+
+  private final Consumer<Violation> found;
+  private final Map<Long, CoreProcess> processes = new TreeMap<>();
+
+  // Only looked up.
+  private final Map<Campaign, Position> candidates = new HashMap<>();
+  private final Map<Campaign, Set<Long>> voters = new HashMap<>();
+
+  /** By member and term: the last step in which the member sent a message in that term. */
+  private final Map<Long, NavigableMap<Long, Long>> sent = new TreeMap<>();
+
+  /** The last step in which a leader had each configuration. */
+  private final Map<Configuration, Long> ledWith = new LinkedHashMap<>();
+
+  private long steps;
+  private long commit;
+
+  /** Reports wrong decisions to {@code found}. */
+  public RaftDecisions(Consumer<Violation> found) {
+    this.found = found;
+  }
+
+  /** The core of a member starts. */
+  public void started(long member, Recovered recovered) {
+    List<Entry> entries = recovered.entries();
+    Position last =
+        entries.isEmpty()
+            ? new Position(recovered.appliedTerm(), recovered.applied())
+            : new Position(entries.getLast().term(), entries.getLast().index());
+    processes.put(member, new CoreProcess(last, recovered.configuration()));
+  }
+
+  /** A core has made a step. */
+  public void stepped(RaftCore core, Effects effects) {
+    steps++;
+    CoreProcess process = process(core.self());
+    RoleView role = effects.role();
+    Position before = process.last;
+    Persist persist = effects.persist();
+    if (persist != null && !persist.entries().isEmpty()) {
+      Entry last = persist.entries().getLast();
+      process.last = new Position(last.term(), last.index());
+    } else if (persist != null && persist.snapshot() != null) {
+      process.last = new Position(persist.snapshot().term(), persist.snapshot().index());
+    }
+    for (Effects.Outgoing outgoing : effects.send()) {
+      sends(process, outgoing.message(), before.equals(process.last));
+    }
+    if (role.kind() == RoleKind.LEADER) {
+      leads(process, core, effects);
+    } else if (process.role != null && role.commit() > commit) {
+      violated(
+          "D3",
+          "member %d commits entry %d, but leaders have committed only %d"
+              .formatted(core.self(), role.commit(), commit));
+    }
+    // The commit index of a first step counts too: founders start with committed entries.
+    commit = Math.max(commit, role.commit());
+    process.role = role;
+    process.configuration = core.configuration();
+  }
+
+  private void sends(CoreProcess process, Message message, boolean isLogUnchanged) {
+    Message.Header header = message.header();
+    sent.computeIfAbsent(header.from(), _ -> new TreeMap<>()).put(header.term(), steps);
+    if (message instanceof Message.VoteRequest request && !request.pre()) {
+      Position claimed = new Position(request.lastTerm(), request.lastIndex());
+      if (isLogUnchanged && !claimed.equals(process.last)) {
+        violated(
+            "D1",
+            "the log of a candidate ends at %s, but it sends %s".formatted(process.last, request));
+      }
+      // A member that has lost its term in a crash campaigns in that term again.
+      candidates.merge(
+          new Campaign(header.from(), header.term()),
+          claimed,
+          (one, other) -> one.isBehind(other) ? other : one);
+      votes(process, header.from(), new Campaign(header.from(), header.term()));
+    } else if (message instanceof Message.VoteResponse vote && vote.granted() && !vote.pre()) {
+      Campaign campaign = new Campaign(header.to(), header.term());
+      Position candidate = candidates.get(campaign);
+      if (isLogUnchanged && candidate != null && candidate.isBehind(process.last)) {
+        violated(
+            "D1",
+            "member %d with a log up to %s votes for %s with a log up to %s"
+                .formatted(header.from(), process.last, campaign, candidate));
+      }
+      votes(process, header.from(), campaign);
+    }
+  }
+
+  private void votes(CoreProcess process, long voter, Campaign campaign) {
+    Long other = process.votes.put(campaign.term(), campaign.candidate());
+    if (other != null && other != campaign.candidate()) {
+      violated(
+          "D1",
+          "member %d votes for %s after voting for member %d".formatted(voter, campaign, other));
+    }
+    voters.computeIfAbsent(campaign, _ -> new TreeSet<>()).add(voter);
+  }
+
+  private void leads(CoreProcess process, RaftCore core, Effects effects) {
+    long self = core.self();
+    RoleView role = effects.role();
+    List<Entry> appended = effects.persist() == null ? List.of() : effects.persist().entries();
+    ledWith.put(process.configuration, steps);
+    ledWith.put(core.configuration(), steps);
+    if (!process.leadsIn(role.term())) {
+      Set<Long> votes = voters.getOrDefault(new Campaign(self, role.term()), Set.of());
+      LongPredicate voted = member -> member == self || votes.contains(member);
+      if (!isQuorum(process.configuration, voted) && !isQuorum(core.configuration(), voted)) {
+        violated(
+            "D2",
+            "member %d leads term %d with the votes of %s in %s"
+                .formatted(self, role.term(), votes, core.configuration()));
+      }
+      process.firstOfTerm =
+          appended.stream()
+              .filter(entry -> entry.term() == role.term())
+              .mapToLong(Entry::index)
+              .findFirst()
+              .orElse(process.last.index() + 1);
+    } else if (role.commit() < process.firstOfTerm
+        && (!effects.reads().isEmpty()
+            || effects.send().stream()
+                .anyMatch(out -> out.message() instanceof Message.ReadIndexResponse)
+            || appended.stream().anyMatch(entry -> entry.kind() == EntryKind.CONFIGURATION))) {
+      violated(
+          "D4",
+          "member %d answers a read or changes the membership before it has committed entry %d, the first of its term %d"
+              .formatted(self, process.firstOfTerm, role.term()));
+    }
+  }
+
+  /** A read starts now. */
+  public ReadStart readStarts() {
+    return new ReadStart(steps, commit);
+  }
+
+  /**
+   * A member answers a read. No later leader can have existed at its start if a quorum was still in
+   * this member's term afterwards, and only a message can have proved that.
+   */
+  public void readAnswered(long member, ReadStart start, long index) {
+    CoreProcess process = processes.get(member);
+    if (process == null || process.role == null) {
+      return; // The consensus engine has no core.
+    }
+    long term = process.role.term();
+    if (process.leadsIn(term) && process.configuration.isSoleVoter(member)) {
+      return; // It needs no confirmation, and may ignore entries that it has not applied.
+    }
+    if (index < start.commit()) {
+      violated(
+          "D5",
+          "member %d gives the read index %d, but entry %d was committed before the read"
+              .formatted(member, index, start.commit()));
+    }
+    LongPredicate confirmed = other -> other == member || hasSent(other, term, start.step());
+    if (ledWith.entrySet().stream()
+        .noneMatch(led -> led.getValue() > start.step() && isQuorum(led.getKey(), confirmed))) {
+      violated(
+          "D5",
+          "member %d answers a read in term %d, but no quorum has sent a message since the read started"
+              .formatted(member, term));
+    }
+  }
+
+  private boolean hasSent(long member, long termMax, long afterStep) {
+    NavigableMap<Long, Long> byTerm = sent.get(member);
+    return byTerm != null
+        && byTerm.headMap(termMax, true).descendingMap().values().stream()
+            .anyMatch(step -> step > afterStep);
+  }
+
+  private static boolean isQuorum(Configuration configuration, LongPredicate counts) {
+    int count = 0;
+    for (int i = 0; i < configuration.voterCount(); i++) {
+      count += counts.test(configuration.voter(i)) ? 1 : 0;
+    }
+    return 2 * count > configuration.voterCount();
+  }
+
+  private CoreProcess process(long member) {
+    return Objects.requireNonNull(processes.get(member));
+  }
+
+  private void violated(String rule, String what) {
+    found.accept(new Violation(rule, what));
+  }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.cluster;
+
+import io.cairn.simulator.history.Call;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.LeaseService;
+import io.cairn.spi.store.TxnRequest;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the kernel answers a linearizable read or renews a lease only after consensus has
+ * confirmed the leader: D6 and D7 of docs/simulator.md. A client notices a missing confirmation
+ * only if another leader has been elected at that moment.
+ */
+@OnLane("simulation")
+public final class KernelDecisions {
+  private final SimulatedCluster cluster;
+
+  /** By member: when it asked for the newest read index that it received. */
+  private final Map<Long, Long> confirmed = new TreeMap<>();
+
+  /** The same over all members that were entitled to renew leases. */
+  private long lessorConfirmed;
+
+  private long moments;
+
+  KernelDecisions(SimulatedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** A number that is higher at each call; it orders moments within one event too. */
+  public long now() {
+    return ++moments;
+  }
+
+  /**
+   * A member receives a read index.
+   *
+   * @param isLessor whether it has led since it asked, and had applied an entry of its term by then
+   */
+  void confirmed(SimulatedMember member, long askedAt, boolean isLessor) {
+    confirmed.merge(member.id(), askedAt, Math::max);
+    if (isLessor) {
+      lessorConfirmed = Math.max(lessorConfirmed, askedAt);
+    }
+  }
+
+  /** A member answers a call that it received at {@code calledAt}. */
+  public void answers(SimulatedMember member, Call call, long calledAt, Object response) {
+    if (needsReadIndex(call) && confirmed.getOrDefault(member.id(), 0L) < calledAt) {
+      cluster.found(
+          new InvariantFailure("D6", member + " answers " + call + " without a new read index"));
+    }
+    if (response instanceof LeaseService.KeptAlive kept
+        && kept.ttlSeconds() > 0
+        && lessorConfirmed < calledAt) {
+      cluster.found(
+          new InvariantFailure(
+              "D7",
+              member
+                  + " answers "
+                  + kept
+                  + ", but no leader that keeps the deadlines has been confirmed since the call"));
+    }
+  }
+
+  /** As in etcd, a nested transaction goes through the log even if it only reads. */
+  private static boolean needsReadIndex(Call call) {
+    boolean isNested =
+        call instanceof Call.Txn(TxnRequest txn)
+            && Stream.concat(txn.success().stream(), txn.failure().stream())
+                .anyMatch(TxnRequest.class::isInstance);
+    return call.isRead() && !call.isSerializable() && !isNested;
+  }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.load;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.AnswerRoom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Memory for a response that other calls hold until this call has waited for it. */
+@OnLane("simulation")
+final class ScarceRoom implements AnswerRoom {
+  private boolean hasWaited;
+
+  @Override
+  public boolean take(long bytes) {
+    return true; // The model expects the whole response to a write.
+  }
+
+  @Override
+  public boolean takeInLine(long bytes) {
+    return hasWaited;
+  }
+
+  @Override
+  public void giveBack(long bytes) {
+    // Nothing is counted.
+  }
+
+  @Override
+  public CompletionStage<Void> await(long bytesMin) {
+    hasWaited = true;
+    return CompletableFuture.completedStage(null);
+  }
+
+  @Override
+  public CompletionStage<Void> awaitTurn() {
+    return CompletableFuture.completedStage(null);
+  }
+}

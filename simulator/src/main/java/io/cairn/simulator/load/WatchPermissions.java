@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.load;
+
+import io.cairn.simulator.cluster.InvariantFailure;
+import io.cairn.simulator.cluster.SimulatedCluster;
+import io.cairn.simulator.cluster.SimulatedMember;
+import io.cairn.simulator.history.Users;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.WatchMessage;
+import io.cairn.spi.store.WatchRequest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Checks P3 of docs/simulator.md on one watch stream, when the member produces each message. The
+ * permissions in force are then those as of the last entry that the member has applied.
+ */
+@OnLane("simulation")
+final class WatchPermissions {
+  /** A requested watcher, and the applied index of the member at the request. */
+  private record Watcher(KeyRange range, long sinceIndex) {}
+
+  private final SimulatedCluster cluster;
+  private final SimulatedMember member;
+  private final String user;
+  private final Deque<Watcher> requested = new ArrayDeque<>();
+  private final Map<Long, Watcher> watchers = new TreeMap<>();
+
+  WatchPermissions(SimulatedCluster cluster, SimulatedMember member, String user) {
+    this.cluster = cluster;
+    this.member = member;
+    this.user = user;
+  }
+
+  /** The member receives a request to create a watcher. */
+  void requested(WatchRequest request) {
+    requested.add(
+        new Watcher(new KeyRange(request.key(), request.rangeEnd()), member.lastApplied()));
+  }
+
+  /** The member produces a message. */
+  void sends(WatchMessage message) {
+    switch (message) {
+      case WatchMessage.Created _ -> watchers.put(message.watchId(), requested.remove());
+      case WatchMessage.Refused refused -> checkRefusal(requested.remove(), refused.reason());
+      case WatchMessage.Canceled canceled -> {
+        Watcher watcher = watchers.remove(message.watchId());
+        if (watcher != null && canceled.reason() != null) {
+          checkRefusal(watcher, canceled.reason());
+        }
+      }
+      case WatchMessage.Events _ -> {
+        Watcher watcher = watchers.get(message.watchId());
+        if (watcher != null && !isPermittedSince(member.lastApplied(), watcher)) {
+          violated("sends events without permission to", watcher);
+        }
+      }
+      case WatchMessage.Progress _ -> {}
+    }
+  }
+
+  private void checkRefusal(Watcher watcher, Reason reason) {
+    // The token of a user can be refused for many reasons; root has a certificate.
+    boolean needsCause = reason instanceof Reason.PermissionDenied || user.equals(Users.ROOT);
+    if (needsCause && isPermittedSince(watcher.sinceIndex(), watcher)) {
+      violated("wrongly answers " + reason + " to", watcher);
+    }
+  }
+
+  private boolean isPermittedSince(long index, Watcher watcher) {
+    return user.equals(Users.ROOT)
+        || cluster.rights().between(index, member.lastApplied()).stream()
+            .allMatch(rights -> rights.mayRead(user, watcher.range()));
+  }
+
+  private void violated(String what, Watcher watcher) {
+    cluster.found(
+        new InvariantFailure(
+            "P3",
+            "%s at entry %d %s user '%s', who watches %s"
+                .formatted(member, member.lastApplied(), what, user, watcher.range())));
+  }
+}
