@@ -80,6 +80,15 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota; at 100 % it refuses puts"
           action: Compact, delete keys, or raise --quota-backend-bytes.
 
+      - alert: CairnIndexNearlyFull
+        expr: cairn_index_bytes / cairn_index_limit_bytes > 0.9
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its index memory; at 100 % the cluster refuses puts"
+          action: Compact, delete keys, or give the member more memory.
+
       - alert: CairnFilesRunOut
         expr: process_open_fds / process_max_fds > 0.9
         for: 5m

@@ -60,6 +60,13 @@ final class StatusMapping {
           Status.RESOURCE_EXHAUSTED.withDescription(
               "cairn: the request was carried out, but its answer is too large");
 
+      case Reason.IndexFull _ ->
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "cairn: the key index has reached its memory limit; delete keys and compact");
+      case Reason.TooManyAlarms _ ->
+          Status.RESOURCE_EXHAUSTED.withDescription("cairn: too many alarms; disarm some first");
+      case Reason.TooManyMembers _ ->
+          Status.RESOURCE_EXHAUSTED.withDescription("cairn: too many members in the cluster");
       case Reason.TooManyLeases _ ->
           Status.RESOURCE_EXHAUSTED.withDescription(
               "cairn: too many leases for the memory budget of this member");

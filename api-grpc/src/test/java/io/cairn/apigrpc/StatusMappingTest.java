@@ -78,6 +78,18 @@ final class StatusMappingTest {
               Code.RESOURCE_EXHAUSTED,
               "cairn: the request was carried out, but its answer is too large"),
           new Row(
+              new Reason.IndexFull(),
+              Code.RESOURCE_EXHAUSTED,
+              "cairn: the key index has reached its memory limit; delete keys and compact"),
+          new Row(
+              new Reason.TooManyAlarms(),
+              Code.RESOURCE_EXHAUSTED,
+              "cairn: too many alarms; disarm some first"),
+          new Row(
+              new Reason.TooManyMembers(),
+              Code.RESOURCE_EXHAUSTED,
+              "cairn: too many members in the cluster"),
+          new Row(
               new Reason.TooManyLeases(),
               Code.RESOURCE_EXHAUSTED,
               "cairn: too many leases for the memory budget of this member"),

@@ -161,13 +161,21 @@ final class KernelOpening {
             home.joinedMembers(),
             config.cluster().comparisons()),
         retention(),
-        plan.kernel(),
+        plan.kernel().withIndexBytes(indexBytes()),
         new KernelOptions.Flush(
             flush.operations(),
             flush.bytes(),
             flush.millis(),
             plan.unflushedBytes(),
             flush.barrierBytes()));
+  }
+
+  private long indexBytes() {
+    long budget =
+        config.memoryBytes() == 0 ? 2 * Runtime.getRuntime().maxMemory() : config.memoryBytes();
+    IndexLimit limit = new IndexLimit(SystemMemory.read().totalBytes(), budget);
+    limit.warnIfShort(config.limits().indexBytes(), log);
+    return limit.bytes(config.limits().indexBytes());
   }
 
   private KernelOptions.Retention retention() {

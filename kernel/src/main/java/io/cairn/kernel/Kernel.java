@@ -2,6 +2,7 @@
 package io.cairn.kernel;
 
 import io.cairn.kernel.access.AuthFacade;
+import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.MemberLifecycle;
@@ -60,6 +61,7 @@ import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
 import io.cairn.spi.tracing.RequestTracer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -140,6 +142,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   private final Replica replica;
   private final Consensus consensus;
+  private final MemoryAdmission admission;
   private final KvFacade kv;
   private final LeaseFacade lease;
   private final WatchFacade watch;
@@ -225,10 +228,12 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             background,
             environment.time(),
             environment.log());
+    this.admission = new MemoryAdmission(context, calls);
     this.kv =
         new KvFacade(
             context,
             quota,
+            admission,
             replica.records,
             replica.readLanes,
             replica.pins,
@@ -241,6 +246,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             replica.leases,
             replica.readLanes,
             quota,
+            admission,
             calls,
             environment.probe());
     this.watch =
@@ -338,6 +344,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       case PeerRequest.Promote promotion -> cluster.answer(promotion);
       case PeerRequest.CompactionHash question -> historyComparison.answer(question);
       case PeerRequest.ContentHash question -> historyComparison.answer(question);
+      case PeerRequest.MemoryLimits _ -> CompletableFuture.completedFuture(admission.ownLimits());
       case PeerRequest.Trace note -> replica.traces.answer(note);
     };
   }
@@ -365,6 +372,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   @Override
   public void collect(MetricSink sink) {
     metrics.collect(sink);
+    admission.collect(sink);
   }
 
   @Override

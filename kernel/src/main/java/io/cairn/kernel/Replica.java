@@ -63,7 +63,7 @@ final class Replica implements AutoCloseable {
 
   /** Recovers the state of the engine of {@code parts}; see {@link Kernel#open}. */
   static Replica open(KernelOptions options, Kernel.Parts parts, Kernel.Environment environment) {
-    KeyIndex index = new KeyIndex();
+    KeyIndex index = new KeyIndex(options.memory().indexBytes());
     ValueCache cache = new ValueCache(options.memory().cacheBytes());
     try {
       return new Replica(options, parts, environment, index, cache);

@@ -80,6 +80,7 @@ final class ConfigResolver {
     mistakes.check(() -> new DiscoveryOptions(values).resolve());
     mistakes.check(() -> new CompactionOptions(values).resolve());
     mistakes.check(this::memoryBytes);
+    mistakes.check(this::indexBytes);
     mistakes.check(this::tracing);
     mistakes.check(() -> new AuthOptions(values).resolve());
     mistakes.check(() -> new AuditLogOptions(values).resolve());
@@ -357,6 +358,7 @@ final class ConfigResolver {
     long requests = values.nanos("warning-unary-request-duration");
     return new Limits(
         values.number("quota-backend-bytes"),
+        indexBytes(),
         values.count("max-txn-ops"),
         progress <= 0
             ? PROGRESS_INTERVAL_NANOS
@@ -368,23 +370,31 @@ final class ConfigResolver {
   }
 
   private long memoryBytes() {
-    String budget = values.text("memory-budget");
-    if (budget.isEmpty()) {
-      return 0;
-    }
-    String upper = budget.toUpperCase(Locale.ROOT);
+    return values.text("memory-budget").isEmpty()
+        ? 0
+        : atLeast(MEMORY_BYTES_MIN, size("memory-budget"));
+  }
+
+  private long indexBytes() {
+    return values.text("index-memory-limit").isEmpty() ? 0 : size("index-memory-limit");
+  }
+
+  private long size(String option) {
+    String text = values.text(option);
+    String upper = text.toUpperCase(Locale.ROOT);
     try {
       if (upper.matches("[0-9]+[MG]")) {
         long number = Long.parseLong(upper.substring(0, upper.length() - 1));
-        return atLeast(
-            MEMORY_BYTES_MIN, Math.multiplyExact(number, 1L << (upper.endsWith("M") ? 20 : 30)));
+        return Math.multiplyExact(number, 1L << (upper.endsWith("M") ? 20 : 30));
       }
     } catch (NumberFormatException | ArithmeticException e) {
       // Falls through to the refusal below, which says all there is to say.
     }
     throw ConfigException.invalid(
-        "--memory-budget must be a number with M or G behind it, such as 512M, not \""
-            + budget
+        "--"
+            + option
+            + " must be a number with M or G behind it, such as 512M, not \""
+            + text
             + "\"");
   }
 

@@ -255,6 +255,7 @@ public record ServerConfig(
    *
    * @param quotaBytes the engine's size at which puts are refused; 0 for the default, negative for
    *     none
+   * @param indexBytes the size of the key index at which puts are refused; 0 for the default
    * @param txnOperationsMax the most operations of a transaction
    * @param progressIntervalNanos how often watchers that ask for it hear that nothing happened
    * @param compaction when history is forgotten by itself
@@ -262,6 +263,7 @@ public record ServerConfig(
    */
   public record Limits(
       long quotaBytes,
+      long indexBytes,
       int txnOperationsMax,
       long progressIntervalNanos,
       Compaction compaction,

@@ -62,6 +62,13 @@ final class StoreOptions {
             "",
             WORKS,
             "Memory of the process, such as 2G; if empty 384M, and spare memory for reads.")
+        .add(
+            "index-memory-limit",
+            TEXT,
+            "",
+            WORKS,
+            "Size of the key index at which puts are refused, such as 1G; if empty, by system"
+                + " memory.")
         .add("config-file", TEXT, "", WORKS, "Configuration file, in place of all other options.")
         .add("version", BOOL, "false", WORKS, "Print the version and exit.")
         .add(

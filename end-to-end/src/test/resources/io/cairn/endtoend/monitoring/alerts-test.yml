@@ -49,6 +49,10 @@ tests:
         values: '95x30'
       - series: 'etcd_server_quota_backend_bytes{instance="m1",job="cairn"}'
         values: '100x30'
+      - series: 'cairn_index_bytes{instance="m1",job="cairn"}'
+        values: '92x30'
+      - series: 'cairn_index_limit_bytes{instance="m1",job="cairn"}'
+        values: '100x30'
       - series: 'grpc_server_handled_total{instance="m1",grpc_code="OK",grpc_method="Put",grpc_service="etcdserverpb.KV"}'
         values: '0+90x30'
       - series: 'grpc_server_handled_total{instance="m1",grpc_code="Unavailable",grpc_method="Put",grpc_service="etcdserverpb.KV"}'
@@ -64,6 +68,16 @@ tests:
             exp_annotations:
               summary: 'm1 uses 95% of its quota; at 100 % it refuses puts'
               action: Compact, delete keys, or raise --quota-backend-bytes.
+      - eval_time: 20m
+        alertname: CairnIndexNearlyFull
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              job: cairn
+              severity: critical
+            exp_annotations:
+              summary: 'm1 uses 92% of its index memory; at 100 % the cluster refuses puts'
+              action: Compact, delete keys, or give the member more memory.
       - eval_time: 20m
         alertname: CairnRequestsFail
         exp_alerts:

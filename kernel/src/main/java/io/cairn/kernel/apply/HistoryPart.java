@@ -28,32 +28,54 @@ final class HistoryPart {
   private Bytes next;
 
   private final Bytes to;
+  private final IndexLoader loader;
   private final IndexLoader.Partition partition;
 
   /**
    * The revisions from {@code from} to before {@code to}.
    *
-   * @param partition the part of the index to load them into
+   * @param partition the number of the loader's partition that takes them
    */
-  HistoryPart(long from, long to, IndexLoader.Partition partition) {
+  HistoryPart(long from, long to, IndexLoader loader, int partition) {
     this.next = RevisionKey.firstOf(from);
     this.to = RevisionKey.firstOf(to);
-    this.partition = partition;
+    this.loader = loader;
+    this.partition = loader.partition(partition);
+  }
+
+  /** Loads revisions concurrently with other parts, until the loader is crowded. */
+  void loadConcurrently(StorageView view, BiConsumer<Bytes, Bytes> witness) {
+    read(view, to, Long.MAX_VALUE, witness);
+    partition.pause();
   }
 
   /**
-   * Loads the remaining revisions and completes the partition.
+   * Loads the remaining revisions and completes the partition. All earlier parts are complete, and
+   * no other part is loading.
    *
    * @param witness receives keys and contents
    */
   void load(StorageView view, BiConsumer<Bytes, Bytes> witness) {
     try (partition) {
-      loadSome(view, to, Long.MAX_VALUE, witness);
+      while (next.compareTo(to) < 0) {
+        loadSome(view, to, Long.MAX_VALUE, witness);
+      }
     }
   }
 
-  /** Loads some of the revisions before {@code until}: about {@code bytesMax}. */
+  /**
+   * Loads some of the revisions before {@code until}: at most about {@code bytesMax}. The
+   * conditions of {@link #load} apply.
+   */
   void loadSome(StorageView view, Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {
+    if (loader.isCrowded()) {
+      partition.consolidate();
+    }
+    read(view, until, bytesMax, witness);
+  }
+
+  private void read(
+      StorageView view, Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {
     if (next.compareTo(until) >= 0) {
       return;
     }
@@ -61,7 +83,7 @@ final class HistoryPart {
     try (Cursor cursor = view.scan(Tables.REVISIONS, next, until)) {
       while (cursor.next()) {
         Bytes key = cursor.key();
-        if (bytes >= bytesMax) {
+        if (bytes >= bytesMax || loader.isCrowded()) {
           next = key;
           return;
         }

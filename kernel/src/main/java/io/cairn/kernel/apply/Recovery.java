@@ -98,7 +98,7 @@ public final class Recovery {
     Ahead begun = ahead;
     if (begun == null) {
       IndexLoader loader = index.loader(1);
-      begun = new Ahead(loader, new HistoryPart(0, Long.MAX_VALUE, loader.partition(0)));
+      begun = new Ahead(loader, new HistoryPart(0, Long.MAX_VALUE, loader, 0));
       ahead = begun;
     }
     try (StorageView view = engine.view()) {
@@ -194,7 +194,7 @@ public final class Recovery {
     for (int i = 0; i < count; i++) {
       long from = first + i * step;
       long to = Math.min(revision + 1, from + step);
-      parts.add(new HistoryPart(from, to, loader.partition(i)));
+      parts.add(new HistoryPart(from, to, loader, i));
     }
     return load(view, revision, witness, loader, parts);
   }
@@ -205,20 +205,19 @@ public final class Recovery {
       BiConsumer<Bytes, Bytes> witness,
       IndexLoader loader,
       List<HistoryPart> parts) {
-    each(parts, part -> part.load(view, witness));
+    if (!lanes.isEmpty()) {
+      onLanes(parts, part -> part.loadConcurrently(view, witness));
+    }
+    parts.forEach(part -> part.load(view, witness));
     return loader.finish(revision);
   }
 
-  /** Runs {@code work} for every part, on the lanes if there are any. */
-  private void each(List<HistoryPart> parts, Consumer<HistoryPart> work) {
+  /** Runs {@code work} for every part, on the lanes. */
+  private void onLanes(List<HistoryPart> parts, Consumer<HistoryPart> work) {
     List<CompletableFuture<Void>> running = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
       HistoryPart part = parts.get(i);
-      if (lanes.isEmpty()) {
-        work.accept(part);
-      } else {
-        running.add(runOn(lanes.get(i % lanes.size()), () -> work.accept(part)));
-      }
+      running.add(runOn(lanes.get(i % lanes.size()), () -> work.accept(part)));
     }
     await(running);
   }

@@ -31,6 +31,9 @@ public final class ClusterFacade implements ClusterService {
   /** The time for a leader to apply its committed entries before a promotion. */
   private static final long APPLY_WAIT_NANOS = 1_000_000_000;
 
+  /** Every member keeps all others in memory, with connections and queues for each. */
+  static final int MEMBERS_MAX = 128;
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final ServiceContext context;
@@ -90,6 +93,9 @@ public final class ClusterFacade implements ClusterService {
   }
 
   private CompletableFuture<Added> addTo(Caller caller, List<String> urls, boolean learner) {
+    if (members.membership().members().size() >= MEMBERS_MAX) {
+      return StoreFutures.refused(new Reason.TooManyMembers());
+    }
     Reason refusal = strict ? checks().rejectionToAdd(learner) : null;
     if (refusal != null) {
       return StoreFutures.refused(refusal);

@@ -30,14 +30,14 @@ public record MemberChange(Kind kind, Member member, int learnersMax) {
     return new MemberChange(Kind.ADD_VOTER, new Member(id, name, peerUrls, List.of(), false), 0);
   }
 
-  static MemberChange add(long id, List<String> peerUrls, boolean learner, int learnersMax) {
+  public static MemberChange add(long id, List<String> peerUrls, boolean learner, int learnersMax) {
     return new MemberChange(
         learner ? Kind.ADD_LEARNER : Kind.ADD_VOTER,
         new Member(id, "", peerUrls, List.of(), learner),
         learnersMax);
   }
 
-  static MemberChange remove(long id) {
+  public static MemberChange remove(long id) {
     return new MemberChange(Kind.REMOVE, bare(id, List.of()), 0);
   }
 

@@ -13,13 +13,19 @@ import java.util.Optional;
  * refused: it names no place where the member could be reached.
  */
 final class PeerUrls {
+  /** The limit on all URLs of one member together, which every member keeps in memory. */
+  static final int CHARS_MAX = 16 << 10;
+
   private PeerUrls() {}
 
   /**
    * The URLs without surrounding blanks, schemes in lower case, in order; empty if the list is
-   * empty or a URL is malformed.
+   * empty or too long, or a URL is malformed.
    */
   static Optional<List<String>> parse(List<String> urls) {
+    if (urls.stream().mapToLong(String::length).sum() > CHARS_MAX) {
+      return Optional.empty();
+    }
     List<String> parsed = new ArrayList<>();
     for (String url : urls) {
       String trimmed = url.strip();

@@ -20,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  * partition come in revision order, and every revision of a partition is older than those of the
  * next one. A partition sorts up to 65 536 records at a time by key and packs them into leaves, a
  * <em>run</em>; {@link #finish} merges the runs of all partitions and frees their pages meanwhile.
- * So the heap does not grow with the number of records, and the memory outside the heap is about
- * that of the final index.
+ * So the heap does not grow with the number of records.
+ *
+ * <p>Each run has its own copy of a key, so the runs of a long history can be many times as large
+ * as the final index. When they exceed the limit of the index, the loader {@link #isCrowded}. The
+ * caller then fills the remaining partitions one after the other, and calls {@link
+ * Partition#consolidate} whenever it is crowded again.
  *
  * <p><b>Threads.</b> Each partition belongs to one thread at a time; {@link #finish} comes after
  * the last {@link Partition#close} (with a happens-before edge) and belongs to the apply lane.
@@ -39,6 +43,12 @@ public final class IndexLoader {
   /** The empty runs of closed partitions: no more are needed than partitions are filled at once. */
   private final Queue<LoadRun> spareRuns = new ConcurrentLinkedQueue<>();
 
+  // Written while one thread loads, and read by the threads that were started afterwards.
+  private long crowdedBytes;
+
+  // Set by any partition that has packed a run, and polled by all.
+  private volatile boolean isCrowded;
+
   IndexLoader(
       KeyIndex index,
       PageSlab slab,
@@ -51,6 +61,7 @@ public final class IndexLoader {
     this.editor = editor;
     this.leased = leased;
     this.batch = batch;
+    this.crowdedBytes = index.limitBytes();
     for (int i = 0; i < partitionCount; i++) {
       partitions.add(new Partition());
     }
@@ -59,6 +70,11 @@ public final class IndexLoader {
   /** One of the partitions, in order of revisions. */
   public Partition partition(int i) {
     return partitions.get(i);
+  }
+
+  /** Whether the runs take so much memory that they should be merged before more are added. */
+  public boolean isCrowded() {
+    return isCrowded;
   }
 
   /** Completes the index and publishes it as the state of {@code revision}. */
@@ -335,6 +351,9 @@ public final class IndexLoader {
       }
       runs.add(packer.finish());
       run.clear();
+      if (index.usedBytes() > crowdedBytes) {
+        isCrowded = true;
+      }
     }
 
     /** Packs all records of a key, of which the first is given; returns where the next begin. */
@@ -366,9 +385,33 @@ public final class IndexLoader {
       return next;
     }
 
+    /**
+     * Merges the runs of this partition and of all earlier ones, which must be closed. No other
+     * thread may be loading.
+     */
+    public void consolidate() {
+      pause();
+      List<PageRows> all = new ArrayList<>();
+      for (Partition earlier : partitions.subList(0, partitions.indexOf(this) + 1)) {
+        all.addAll(earlier.runs);
+        earlier.runs.clear();
+      }
+      runs.add(merged(all));
+      // A margin keeps the number of merges small, even if the index exceeds its limit.
+      long used = index.usedBytes();
+      crowdedBytes = Math.max(index.limitBytes(), used + used / 4);
+      isCrowded = false;
+    }
+
     /** Completes the partition; called by the thread that filled it. */
     @Override
     public void close() {
+      pause();
+      closed = true;
+    }
+
+    /** Packs the records added so far, which releases their heap memory. More may follow. */
+    public void pause() {
       LoadRun run = filling;
       if (run != null) {
         pack(run);
@@ -376,7 +419,6 @@ public final class IndexLoader {
         spareRuns.add(run);
       }
       history.seal();
-      closed = true;
     }
   }
 }

@@ -72,6 +72,11 @@ public final class IndexView implements IndexReader, AutoCloseable {
         .of(new IndexCursor(slab, root.page(), range, LATEST));
   }
 
+  /** The memory of the keys that {@code revision} deleted. Visits the whole index. */
+  public long tombstoneBytes(long revision) {
+    return Tree.tombstoneBytes(slab, root.page(), revision);
+  }
+
   /** Unpins the state. Must be called exactly once. */
   @Override
   public void close() {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class KeyIndex implements AutoCloseable {
 
+  /** A row with typical columns. */
+  private static final int ROW_BYTES = 24;
+
   private final PageSlab slab = new PageSlab();
   private final Reclamation reclamation = new Reclamation(slab);
   private final TreeEditor editor = new TreeEditor(slab, reclamation);
@@ -28,8 +31,24 @@ public final class KeyIndex implements AutoCloseable {
   /** The newest published state. Written by the writer, read by all. */
   private volatile IndexRoot published;
 
-  /** An empty index, published as the state of revision 0. */
+  /** See {@link #publishedBytes}. Written by the writer, read by all. */
+  private volatile long publishedBytes;
+
+  private final long limitBytes;
+
+  /** An empty index without a limit. */
   public KeyIndex() {
+    this(Long.MAX_VALUE);
+  }
+
+  /**
+   * An empty index, published as the state of revision 0.
+   *
+   * @param limitBytes the size beyond which a bulk load saves memory instead of time. The index
+   *     itself accepts any size.
+   */
+  public KeyIndex(long limitBytes) {
+    this.limitBytes = limitBytes;
     published = new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root());
     reclamation.nextBatch();
   }
@@ -59,6 +78,7 @@ public final class KeyIndex implements AutoCloseable {
     IndexRoot root = new IndexRoot(page, revision, alive, reclamation.batch(), leased.root());
     published = root;
     reclamation.nextBatch();
+    publishedBytes = usedBytes() - (long) reclamation.waiting() * Page.SIZE;
     return root;
   }
 
@@ -105,6 +125,22 @@ public final class KeyIndex implements AutoCloseable {
   /** Whether any view is open. */
   public boolean isRead() {
     return reclamation.readers().open() > 0;
+  }
+
+  /** About the memory that a new key of {@code length} bytes takes in one tree. */
+  public static long bytesOfKey(int length) {
+    long withLease = (long) Long.BYTES + length;
+    return ROW_BYTES + withLease + (withLease > Page.HEAD_MAX ? Page.SIZE : 0);
+  }
+
+  /** The limit that this index was created with. */
+  public long limitBytes() {
+    return limitBytes;
+  }
+
+  /** The memory of the newest published state, without replaced pages. Takes no lock. */
+  public long publishedBytes() {
+    return publishedBytes;
   }
 
   /** The memory taken from the system. */

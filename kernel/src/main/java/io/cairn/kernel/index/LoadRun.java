@@ -20,7 +20,7 @@ final class LoadRun {
   /** About 5 MB of arrays. What a start has touched of the heap stays resident. */
   static final int RECORDS_MAX = 1 << 16;
 
-  private static final int KEY_BYTES_MAX = 32 << 20;
+  private static final int KEY_BYTES_MAX = 8 << 20;
   private static final int INSERTION_SORT_MAX = 48;
   private static final int DIGIT = Long.BYTES;
 

@@ -47,6 +47,24 @@ final class Tree {
     }
   }
 
+  /** The share of the pages below {@code page} that holds tombstones of {@code revision}. */
+  static long tombstoneBytes(PageSlab slab, int page, long revision) {
+    PageMemory s = slab.memory(page);
+    long b = PageSlab.base(page);
+    int count = Page.count(s, b);
+    long bytes = 0;
+    for (int i = 0; i < count; i++) {
+      long row = Page.row(s, b, i);
+      if (Page.isInner(s, b)) {
+        bytes += tombstoneBytes(slab, Page.child(s, row), revision);
+      } else if (Page.version(s, b, row) == 0 && Page.mod(s, b, row) == revision) {
+        int tail = PageKeys.hasTail(s, row) ? PageKeys.tailLength(s, b, row) : 0;
+        bytes += Page.SIZE / count + (long) Math.ceilDiv(tail, Page.SIZE) * Page.SIZE;
+      }
+    }
+    return bytes;
+  }
+
   /**
    * A leaf and where the next one begins.
    *

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
+import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.apply.Compactor;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.metrics.OperationKind;
@@ -51,6 +52,7 @@ public final class KvFacade implements KvService {
   private final ReadBarrier barrier;
   private final Callers callers;
   private final Quota quota;
+  private final MemoryAdmission admission;
   private final Compactor compactor;
   private final RequestMetrics metrics;
   private final ReadExecutor reads;
@@ -59,6 +61,7 @@ public final class KvFacade implements KvService {
   public KvFacade(
       ServiceContext context,
       Quota quota,
+      MemoryAdmission admission,
       RecordReader records,
       ReadLanes readLanes,
       RevisionPins pins,
@@ -70,6 +73,7 @@ public final class KvFacade implements KvService {
     this.barrier = context.barrier();
     this.callers = context.callers();
     this.quota = quota;
+    this.admission = admission;
     this.compactor = compactor;
     this.metrics = metrics;
     this.reads =
@@ -148,7 +152,7 @@ public final class KvFacade implements KvService {
       refusal = RequestChecks.validate(request);
       return refusal != null
           ? StoreFutures.refused(refusal)
-          : propose(caller, new Command.Put(request));
+          : admit(caller, request, new Command.Put(request));
     } catch (RuntimeException | Error failure) {
       return failed(failure);
     }
@@ -191,7 +195,7 @@ public final class KvFacade implements KvService {
         return StoreFutures.refused(refusal);
       }
       if (!RequestChecks.isReadOnly(request)) {
-        return propose(caller, new Command.Txn(request));
+        return admit(caller, request, new Command.Txn(request));
       }
       long begun = metrics.begun();
       return metrics.ending(
@@ -238,6 +242,14 @@ public final class KvFacade implements KvService {
           var _ = freed.thenRun(() -> StoreFutures.relay(compacted, answer));
         });
     return answer;
+  }
+
+  /** Proposes a write if the key index has memory for it. */
+  private <R> CompletableFuture<R> admit(Caller caller, Operation write, Command<R> command) {
+    long cost = MemoryAdmission.cost(write);
+    return admission.admitsWrite(cost)
+        ? admission.inFlight(cost, propose(caller, command))
+        : StoreFutures.refused(new Reason.IndexFull());
   }
 
   private <R> CompletableFuture<R> propose(Caller caller, Command<R> command) {

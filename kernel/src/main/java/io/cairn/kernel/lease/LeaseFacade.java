@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.options.KernelOptions;
@@ -48,12 +49,6 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class LeaseFacade implements LeaseService, AutoCloseable {
-  /** The memory of a lease without keys, on the leader. */
-  private static final int LEASE_BYTES = 288;
-
-  /** Allowed with any memory: a member that serves anything has room for them. */
-  static final int LEASES_MIN = 10_000;
-
   private final LeaseRegistry registry;
   private final LeasePermissions permissions;
   private final LeaseReads reads;
@@ -63,6 +58,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final ReadBarrier barrier;
   private final Callers callers;
   private final Quota quota;
+  private final MemoryAdmission admission;
   private final Lane lane;
   private final LeaseClock clock;
   private final LeaseRenewer renewer;
@@ -72,7 +68,6 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final NoLeaderNotifier noLeaderNotifier;
   private final LeaseIds ids;
   private final long minTtlSeconds;
-  private final long leasesMax;
   private final LeaseMetrics metrics = new LeaseMetrics();
 
   /**
@@ -87,6 +82,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
       LeaseRegistry registry,
       ReadLanes readLanes,
       Quota quota,
+      MemoryAdmission admission,
       PeerCalls calls,
       Probe probe) {
     KernelOptions options = context.options();
@@ -101,6 +97,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     this.barrier = context.barrier();
     this.callers = context.callers();
     this.quota = quota;
+    this.admission = admission;
     this.lane = scheduler.lane("lease");
     this.clock = new LeaseClock(leaseTime);
     this.renewer = new LeaseRenewer(context, registry, attached, reads, clock, lane);
@@ -115,9 +112,6 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         new NoLeaderNotifier(memberStatus, scheduler, lane, options.electionMillis());
     this.ids = new LeaseIds(options.memberId(), context.time());
     this.minTtlSeconds = minTtlSeconds(options.electionMillis());
-    // As much as the cache may take. Every member holds all leases, and again after a restart, so
-    // too many of them would end the whole cluster.
-    this.leasesMax = Math.max(LEASES_MIN, options.memory().cacheBytes() / LEASE_BYTES);
     PrimaryLessor primaryLessor =
         new PrimaryLessor(registry, clock, statePublisher, options.electionMillis());
     registry.listen(clock);
@@ -166,7 +160,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     if (refusal != null) {
       return StoreFutures.refused(refusal);
     }
-    if (registry.count() >= leasesMax) {
+    if (!admission.admitsLease(registry.count())) {
       return StoreFutures.refused(new Reason.TooManyLeases());
     }
     CompletableFuture<Void> alarm = quota.exceededBy(Quota.LEASE_COST);

@@ -61,6 +61,9 @@ public final class MaintenanceFacade implements MaintenanceService {
    */
   private static final long COMPACTION_HASH_BYTES_MAX = 16 << 20;
 
+  /** Clients can raise alarms for any member id, and every member keeps them in memory. */
+  static final int ALARMS_MAX = 1024;
+
   private final CompactionHashes compactionHashes = new CompactionHashes();
   private final ServiceContext context;
   private final Parts parts;
@@ -106,7 +109,11 @@ public final class MaintenanceFacade implements MaintenanceService {
       return StoreFutures.refused(new Reason.UnknownAction());
     }
     Function<Identity, CompletableFuture<Alarms>> propose =
-        identity -> context.proposer().propose(new Command.AlarmCommand(action, alarm), identity);
+        identity ->
+            action == Alarm.Action.ACTIVATE
+                    && parts.alarms().list(Alarm.Kind.NONE).size() >= ALARMS_MAX
+                ? StoreFutures.refused(new Reason.TooManyAlarms())
+                : context.proposer().propose(new Command.AlarmCommand(action, alarm), identity);
     return action == Alarm.Action.GET
         ? context.callers().known(caller, propose)
         : context.callers().administer(caller, propose);

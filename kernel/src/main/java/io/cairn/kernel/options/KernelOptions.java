@@ -165,8 +165,19 @@ public record KernelOptions(
    *
    * @param recentBytes the newest history that stays in memory after it has been flushed
    * @param cacheBytes the value cache
+   * @param indexBytes the size of the key index at which puts are refused
    */
-  public record Memory(long recentBytes, long cacheBytes) {}
+  public record Memory(long recentBytes, long cacheBytes, long indexBytes) {
+    /** Without a limit on the key index. */
+    public Memory(long recentBytes, long cacheBytes) {
+      this(recentBytes, cacheBytes, Long.MAX_VALUE);
+    }
+
+    /** The same with a limit on the key index. */
+    public Memory withIndexBytes(long limit) {
+      return new Memory(recentBytes, cacheBytes, limit);
+    }
+  }
 
   /**
    * When published state is flushed to the engine: as soon as one of the bounds is reached.

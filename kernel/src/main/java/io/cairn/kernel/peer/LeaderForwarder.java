@@ -137,7 +137,8 @@ public final class LeaderForwarder {
       case PeerAnswer.KeptAlive _,
           PeerAnswer.TimeToLive _,
           PeerAnswer.Promoted _,
-          PeerAnswer.CompactionHash _ ->
+          PeerAnswer.CompactionHash _,
+          PeerAnswer.MemoryLimits _ ->
           StoreFutures.relay(result(answered, work), answer);
     }
   }

@@ -41,6 +41,14 @@ public sealed interface PeerAnswer {
    */
   record CompactionHash(int hash, long compactRevision) implements PeerAnswer {}
 
+  /**
+   * The limits on what a member keeps in memory.
+   *
+   * @param indexBytes the size of its key index
+   * @param leases the number of leases
+   */
+  record MemoryLimits(long indexBytes, long leases) implements PeerAnswer {}
+
   /** A final refusal; another attempt would have the same result. */
   record Refused(Reason reason) implements PeerAnswer {}
 

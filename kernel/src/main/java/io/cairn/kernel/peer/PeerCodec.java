@@ -16,7 +16,7 @@ import java.util.List;
  *
  * <p>A member fails a request of an unknown version or kind, and the sender tries again until
  * another member leads or the request times out. So a release may add kinds, but must not send them
- * until all members have been updated.
+ * until all members have been updated, unless it can do without the answer.
  */
 final class PeerCodec {
   private static final byte VERSION = 1;
@@ -28,6 +28,7 @@ final class PeerCodec {
   private static final byte COMPACTION_HASH = 6;
   private static final byte CONTENT_HASH = 7;
   private static final byte TRACE = 8;
+  private static final byte MEMORY_LIMITS = 9;
   private static final int HEAD_BYTES = 2;
 
   /** The final refusals, by their number on the wire. */
@@ -48,6 +49,7 @@ final class PeerCodec {
       case PeerRequest.Promote(long member) -> message(PROMOTE, member);
       case PeerRequest.CompactionHash(long revision) -> message(COMPACTION_HASH, revision);
       case PeerRequest.ContentHash(long revision) -> message(CONTENT_HASH, revision);
+      case PeerRequest.MemoryLimits() -> message(MEMORY_LIMITS);
       case PeerRequest.Trace(long requestId, String context) -> trace(requestId, context);
     };
   }
@@ -63,6 +65,7 @@ final class PeerCodec {
         case PROMOTE -> new PeerRequest.Promote(in.getLong());
         case COMPACTION_HASH -> new PeerRequest.CompactionHash(in.getLong());
         case CONTENT_HASH -> new PeerRequest.ContentHash(in.getLong());
+        case MEMORY_LIMITS -> new PeerRequest.MemoryLimits();
         case TRACE -> new PeerRequest.Trace(in.getLong(), US_ASCII.decode(in).toString());
         default -> throw new IllegalArgumentException("a request of unknown kind " + kind);
       };
@@ -79,6 +82,8 @@ final class PeerCodec {
       case PeerAnswer.Promoted(long index) -> message(PROMOTE, index);
       case PeerAnswer.CompactionHash(int hash, long compactRevision) ->
           message(COMPACTION_HASH, hash, compactRevision);
+      case PeerAnswer.MemoryLimits(long indexBytes, long leases) ->
+          message(MEMORY_LIMITS, indexBytes, leases);
       case PeerAnswer.Refused(Reason reason) -> {
         int number = REFUSALS.indexOf(reason);
         yield number < 0 ? message(NOT_NOW) : message(REFUSED, number);
@@ -98,6 +103,7 @@ final class PeerCodec {
             new PeerAnswer.TimeToLive(in.getLong(), in.getLong(), keys(in, in.getLong()));
         case PROMOTE -> new PeerAnswer.Promoted(in.getLong());
         case COMPACTION_HASH -> new PeerAnswer.CompactionHash((int) in.getLong(), in.getLong());
+        case MEMORY_LIMITS -> new PeerAnswer.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
         case NOT_NOW -> new PeerAnswer.NotNow();
         default -> throw new IllegalArgumentException("an answer of unknown kind " + kind);

@@ -22,6 +22,9 @@ public sealed interface PeerRequest {
   /** The hash of everything that there is at {@code revision}. */
   record ContentHash(long revision) implements PeerRequest {}
 
+  /** Requests the limits on what the member keeps in memory. */
+  record MemoryLimits() implements PeerRequest {}
+
   /**
    * The command with {@code requestId}, which is on its way, belongs to a request that is followed.
    *

@@ -312,7 +312,7 @@ final class IncomingState implements SnapshotSink {
   private StateBuilder builder() {
     StateBuilder begun = builder;
     if (begun == null) {
-      begun = new StateBuilder(engine);
+      begun = new StateBuilder(engine, transfers.newIndex());
       builder = begun;
     }
     return begun;

@@ -29,7 +29,7 @@ final class StateBuilder implements AutoCloseable {
   private static final long READ_BYTES = 1 << 20;
 
   private final StorageEngine engine;
-  private final KeyIndex index = new KeyIndex();
+  private final KeyIndex index;
   private final ContentCheck check = new ContentCheck();
 
   // The member's own access control reads the tables when the state is installed.
@@ -39,7 +39,8 @@ final class StateBuilder implements AutoCloseable {
 
   private final Recovery recovery;
 
-  StateBuilder(StorageEngine engine) {
+  StateBuilder(StorageEngine engine, KeyIndex index) {
+    this.index = index;
     this.engine = engine;
     this.recovery = new Recovery(engine, index, registries, List.of());
   }

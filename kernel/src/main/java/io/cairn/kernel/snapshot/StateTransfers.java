@@ -7,6 +7,7 @@ import io.cairn.kernel.apply.ReceivedState;
 import io.cairn.kernel.apply.ReplicatedState;
 import io.cairn.kernel.apply.Snapshots;
 import io.cairn.kernel.directory.EngineHome;
+import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.StoreRetirement;
@@ -121,6 +122,11 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
 
   EngineHome home() {
     return home;
+  }
+
+  /** An empty index with the limit of the one in use. */
+  KeyIndex newIndex() {
+    return new KeyIndex(statePublisher.state().store().index().limitBytes());
   }
 
   long cluster() {

@@ -73,6 +73,24 @@ final class ClusterFacadeTest {
   }
 
   @Test
+  void membersAndTheirUrlsAreLimited() {
+    String longUrl = "http://" + "h".repeat(PeerUrls.CHARS_MAX) + ":2380";
+    assertThat(world.refused(cluster.update(Caller.LOCAL, KernelWorld.MEMBER, List.of(longUrl))))
+        .isEqualTo(new Reason.BadMemberUrls());
+    for (int i = 1; i < ClusterFacade.MEMBERS_MAX; i++) {
+      List<String> urls = List.of("http://127.0.1." + i + ":2380");
+      world
+          .consensus()
+          .proposeChange(
+              MemberChange.add(100 + i, urls, true, ClusterFacade.MEMBERS_MAX).encode(),
+              new PendingAnswer<>(Bytes.EMPTY));
+    }
+
+    assertThat(world.refused(cluster.add(Caller.LOCAL, OTHER_PEER, false)))
+        .isEqualTo(new Reason.TooManyMembers());
+  }
+
+  @Test
   void attributesArePublishedAgainUntilApplied() {
     try (KernelWorld fresh = new KernelWorld()) {
       enter(fresh);

@@ -20,7 +20,6 @@ final class LoadRunTest {
     Arrays.fill(longest, (byte) 'a');
     LoadRun run = new LoadRun();
     for (int i = keys; i > 0; i--) {
-      assertThat(run.isFull(9 * i)).isFalse();
       run.add(Bytes.of(longest, 0, 9 * i), 1, 1, keys - i, 1, 0);
     }
 

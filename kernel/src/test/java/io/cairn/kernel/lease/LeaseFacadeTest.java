@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
+import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.peer.LeaderForwarder;
 import io.cairn.spi.consensus.Leadership;
@@ -48,7 +49,7 @@ final class LeaseFacadeTest {
 
   @Test
   void leasesBeyondTheMemoryForThemAreRefused() {
-    for (int id = 1; id <= LeaseFacade.LEASES_MIN; id++) {
+    for (int id = 1; id <= MemoryAdmission.LEASES_MIN; id++) {
       world.registry.grant(id, 60, id, new ArrayList<>());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.peer.PeerCalls;
@@ -93,29 +94,33 @@ final class LeaseWorld implements Proposer, Consensus {
           case PeerRequest.Promote _,
               PeerRequest.CompactionHash _,
               PeerRequest.ContentHash _,
+              PeerRequest.MemoryLimits _,
               PeerRequest.Trace _ ->
               throw new AssertionError("this world has no members");
         });
+    ServiceContext context =
+        new ServiceContext(
+            options,
+            memberStatus,
+            statePublisher,
+            this,
+            this,
+            new ReadBarrier(this, statePublisher),
+            new Callers(
+                AccessControl.open(),
+                (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS)),
+            time,
+            time.lane("background"),
+            time,
+            new NoLog());
     this.leases =
         new LeaseFacade(
-            new ServiceContext(
-                options,
-                memberStatus,
-                statePublisher,
-                this,
-                this,
-                new ReadBarrier(this, statePublisher),
-                new Callers(
-                    AccessControl.open(),
-                    (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS)),
-                time,
-                time.lane("background"),
-                time,
-                new NoLog()),
+            context,
             time,
             registry,
             new ReadLanes(time),
             cost -> this.quotaExceeded,
+            new MemoryAdmission(context, calls),
             calls,
             Probe.NONE);
   }

@@ -16,6 +16,7 @@ final class PeerCodecTest {
   static final List<PeerRequest> REQUESTS =
       List.of(
           new PeerRequest.KeepAlive(-7),
+          new PeerRequest.MemoryLimits(),
           new PeerRequest.TimeToLive(7, false),
           new PeerRequest.TimeToLive(Long.MAX_VALUE, true),
           new PeerRequest.Promote(0x8e9e05c52164694dL));
@@ -27,6 +28,7 @@ final class PeerCodecTest {
           new PeerAnswer.TimeToLive(-1, 0, List.of()),
           new PeerAnswer.TimeToLive(5, 60, List.of(Bytes.utf8("a"), Bytes.EMPTY, Bytes.utf8("bc"))),
           new PeerAnswer.Promoted(12),
+          new PeerAnswer.MemoryLimits(1L << 34, 170_000),
           new PeerAnswer.Refused(new Reason.MemberNotFound()),
           new PeerAnswer.Refused(new Reason.MemberNotLearner()),
           new PeerAnswer.Refused(new Reason.LearnerNotReady()),

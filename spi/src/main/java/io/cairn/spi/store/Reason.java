@@ -39,6 +39,12 @@ public sealed interface Reason {
   /** A member has reached its quota. */
   record NoSpace() implements Reason {}
 
+  /** The key index has reached the memory limit of a member. */
+  record IndexFull() implements Reason {}
+
+  /** The number of alarms has reached its limit. */
+  record TooManyAlarms() implements Reason {}
+
   /** The request is larger than the configured bound. */
   record RequestTooLarge() implements Reason {}
 
@@ -178,6 +184,9 @@ public sealed interface Reason {
 
   /** The learner has not caught up. */
   record LearnerNotReady() implements Reason {}
+
+  /** The number of members has reached its limit. */
+  record TooManyMembers() implements Reason {}
 
   /** The number of learners has reached its limit. */
   record TooManyLearners() implements Reason {}

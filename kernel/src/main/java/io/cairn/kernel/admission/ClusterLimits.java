@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.admission;
+
+import io.cairn.kernel.peer.PeerAnswer;
+import io.cairn.kernel.peer.PeerAnswer.MemoryLimits;
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.environment.ThreadSafe;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
+
+/**
+ * The smallest memory limits among the members. Every member has to apply what any member admits,
+ * so the one with the least memory decides.
+ *
+ * <p>The other members are asked every five seconds while this one receives writes. The last
+ * response of a member counts until the member is removed, because it must be able to catch up
+ * after an outage. A member that has never responded, such as one of an older release, is ignored.
+ */
+@ThreadSafe
+final class ClusterLimits {
+  private static final long INTERVAL_NANOS = 5_000_000_000L;
+
+  /** A limit, and the member that has it. */
+  record Limit(long value, long member) {}
+
+  private final ServiceContext context;
+  private final PeerCalls calls;
+
+  // Owned by the background lane. Includes this member.
+  private final Map<Long, MemoryLimits> known = new TreeMap<>();
+
+  // Set by the request that starts a round, and cleared by the lane after the interval.
+  private final AtomicBoolean isFresh = new AtomicBoolean();
+
+  // Written by the lane and read by requests.
+  private volatile Limit indexBytes;
+  private volatile Limit leases;
+
+  ClusterLimits(ServiceContext context, PeerCalls calls, MemoryLimits own) {
+    this.context = context;
+    this.calls = calls;
+    known.put(context.options().memberId(), own);
+    this.indexBytes = smallest(MemoryLimits::indexBytes);
+    this.leases = smallest(MemoryLimits::leases);
+    // Members without a limit run in tests, where all of them are configured alike.
+    isFresh.set(own.indexBytes() == Long.MAX_VALUE);
+  }
+
+  Limit indexBytes() {
+    return indexBytes;
+  }
+
+  Limit leases() {
+    return leases;
+  }
+
+  /** Asks the other members in the background, unless they were asked recently. */
+  void refresh() {
+    if (!isFresh.get() && isFresh.compareAndSet(false, true)) {
+      context.background().execute(this::ask);
+    }
+  }
+
+  private void ask() {
+    var _ =
+        context.scheduler().after(INTERVAL_NANOS, context.background(), () -> isFresh.set(false));
+    long self = context.options().memberId();
+    Configuration configuration = context.consensus().status().configuration();
+    List<Long> others = new ArrayList<>(configuration.voters());
+    others.addAll(configuration.learners());
+    others.removeIf(member -> member == self);
+    known.keySet().removeIf(member -> member != self && !others.contains(member));
+    publish();
+    for (long member : others) {
+      var _ =
+          calls
+              .ask(member, new PeerRequest.MemoryLimits(), INTERVAL_NANOS)
+              .thenAcceptAsync(answer -> record(member, answer), context.background()::execute);
+    }
+  }
+
+  private void record(long member, PeerAnswer answer) {
+    if (answer instanceof MemoryLimits limits) {
+      known.put(member, limits);
+      publish();
+    }
+  }
+
+  private void publish() {
+    indexBytes = smallest(MemoryLimits::indexBytes);
+    leases = smallest(MemoryLimits::leases);
+  }
+
+  private Limit smallest(ToLongFunction<MemoryLimits> kind) {
+    Limit smallest = new Limit(Long.MAX_VALUE, context.options().memberId());
+    for (Map.Entry<Long, MemoryLimits> member : known.entrySet()) {
+      long value = kind.applyAsLong(member.getValue());
+      if (value < smallest.value()) {
+        smallest = new Limit(value, member.getKey());
+      }
+    }
+    return smallest;
+  }
+}

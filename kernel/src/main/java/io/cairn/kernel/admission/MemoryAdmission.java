@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.admission;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.admission.ClusterLimits.Limit;
+import io.cairn.kernel.index.KeyIndex;
+import io.cairn.kernel.peer.PeerAnswer.MemoryLimits;
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.kernel.state.State;
+import io.cairn.kernel.state.StateView;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.TxnRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Refuses puts while the key index is at its limit, and grants while the leases are at theirs.
+ * Deletions, revocations and compactions are never refused, and no alarm is raised: writes resume
+ * as soon as there is memory again.
+ *
+ * <p>A compaction keeps the tombstones of its own revision. After "delete everything, then compact"
+ * they would fill the index until the next compaction, which needs a newer revision, which needs a
+ * put. So such tombstones count with only a quarter of their size.
+ */
+@ThreadSafe
+public final class MemoryAdmission {
+  /** This many leases are allowed with any amount of memory. */
+  public static final int LEASES_MIN = 10_000;
+
+  /** The heap memory of a lease without keys, on the leader. */
+  private static final int LEASE_BYTES = 288;
+
+  /**
+   * Writes up to this cost are not counted while they are in flight. The bound on waiting proposals
+   * keeps their sum at a few megabytes.
+   */
+  private static final long UNCOUNTED_BYTES_MAX = 256;
+
+  private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
+
+  /** The memory of the tombstones at a compact revision. */
+  private record Tombstones(long compactRevision, long bytes) {}
+
+  private final ServiceContext context;
+  private final MemoryLimits own;
+  private final ClusterLimits limits;
+  private final LongAdder inFlightBytes = new LongAdder();
+  private final Refusals refusedPuts;
+  private final Refusals refusedGrants;
+
+  // Set by the thread that schedules a count of tombstones, and cleared when the count begins.
+  private final AtomicBoolean isCountDue = new AtomicBoolean();
+
+  // Written by the background lane and read by requests.
+  private volatile Tombstones tombstones = new Tombstones(-1, 0);
+
+  /** Subscribes to published states, so it must be created before the first entry is applied. */
+  public MemoryAdmission(ServiceContext context, PeerCalls calls) {
+    this.context = context;
+    this.own =
+        new MemoryLimits(
+            context.options().memory().indexBytes(),
+            // Leases may take as much of the heap as the value cache.
+            Math.max(LEASES_MIN, context.options().memory().cacheBytes() / LEASE_BYTES));
+    this.limits = new ClusterLimits(context, calls, own);
+    this.refusedPuts =
+        new Refusals(
+            "the key index has reached its memory limit, so puts are refused; delete keys and"
+                + " compact, or raise --index-memory-limit or the memory of the limiting member");
+    this.refusedGrants =
+        new Refusals(
+            "the number of leases has reached its limit, so grants are refused; revoke leases, or"
+                + " raise --memory-budget of the limiting member");
+    context
+        .statePublisher()
+        .listen((before, after) -> {
+          if (after.compactRevision() != before.compactRevision()
+              && indexBytes(after) > limits.indexBytes().value() / 4 * 3) {
+            countTombstonesSoon();
+          }
+        });
+  }
+
+  /** The limits of this member, which other members ask for. */
+  public MemoryLimits ownLimits() {
+    return own;
+  }
+
+  /** About the most that an operation adds to the key index, apart from deletions. */
+  public static long cost(Operation operation) {
+    return switch (operation) {
+      case PutRequest put -> KeyIndex.bytesOfKey(put.key().length()) * (put.lease() == 0 ? 1 : 2);
+      case TxnRequest txn -> Math.max(cost(txn.success()), cost(txn.failure()));
+      case RangeRequest _, DeleteRequest _, Operation.Missing _ -> 0;
+    };
+  }
+
+  private static long cost(List<Operation> operations) {
+    long sum = 0;
+    for (Operation operation : operations) {
+      sum += cost(operation);
+    }
+    return sum;
+  }
+
+  /** Whether a write of that {@link #cost} may be proposed. A cost of 0 is always admitted. */
+  public boolean admitsWrite(long cost) {
+    if (cost == 0) {
+      return true;
+    }
+    limits.refresh();
+    Limit limit = limits.indexBytes();
+    State state = context.statePublisher().state();
+    long used = indexBytes(state) + inFlightBytes.sum();
+    if (used + cost <= limit.value()) {
+      return true;
+    }
+    Tombstones counted = tombstones;
+    if (counted.compactRevision() != state.compactRevision()) {
+      countTombstonesSoon();
+    } else if (used + cost - counted.bytes() / 4 * 3 <= limit.value()) {
+      return true;
+    }
+    refusedPuts.add(used, limit);
+    return false;
+  }
+
+  /** Counts the cost of an admitted write until {@code outcome} completes, and returns that. */
+  public <R> CompletableFuture<R> inFlight(long cost, CompletableFuture<R> outcome) {
+    if (cost > UNCOUNTED_BYTES_MAX) {
+      inFlightBytes.add(cost);
+      var _ = outcome.whenComplete((_, _) -> inFlightBytes.add(-cost));
+    }
+    return outcome;
+  }
+
+  /** Whether another lease may be granted in addition to {@code leases}. */
+  public boolean admitsLease(int leases) {
+    limits.refresh();
+    Limit limit = limits.leases();
+    if (leases >= limit.value()) {
+      refusedGrants.add(leases, limit);
+      return false;
+    }
+    return true;
+  }
+
+  /** Reports the size of the index, this member's limit, and the refusals. */
+  public void collect(MetricSink sink) {
+    sink.gauge("cairn_index_bytes", "The memory that the key index uses, outside the heap.")
+        .add(indexBytes(context.statePublisher().state()));
+    sink.gauge("cairn_index_limit_bytes", "This member's limit on the memory of the key index.")
+        .add(own.indexBytes());
+    MetricSink.Values refusals =
+        sink.counter(
+            "cairn_memory_refusals_total", "Writes that were refused at a limit on memory.");
+    refusals.add(refusedPuts.count.sum(), "limit", "index");
+    refusals.add(refusedGrants.count.sum(), "limit", "leases");
+  }
+
+  private static long indexBytes(State state) {
+    return state.store().index().publishedBytes();
+  }
+
+  private void countTombstonesSoon() {
+    if (isCountDue.compareAndSet(false, true)) {
+      context.background().execute(this::countTombstones);
+    }
+  }
+
+  private void countTombstones() {
+    isCountDue.set(false);
+    try (StateView view = StateView.pin(context.statePublisher())) {
+      long revision = view.state().compactRevision();
+      if (revision != tombstones.compactRevision()) {
+        tombstones = new Tombstones(revision, view.keys().tombstoneBytes(revision));
+      }
+    }
+  }
+
+  /** Counts the refusals at one limit, and logs at most one a minute. */
+  private final class Refusals {
+    private final String message;
+    private final LongAdder count = new LongAdder();
+
+    // The thread that advances it writes the log line.
+    private final AtomicLong loggedNanos =
+        new AtomicLong(context.time().nanos() - LOG_INTERVAL_NANOS);
+
+    Refusals(String message) {
+      this.message = message;
+    }
+
+    void add(long used, Limit limit) {
+      count.increment();
+      long now = context.time().nanos();
+      long logged = loggedNanos.get();
+      if (now - logged >= LOG_INTERVAL_NANOS && loggedNanos.compareAndSet(logged, now)) {
+        context
+            .log()
+            .warn(
+                message,
+                field("used", used),
+                field("limit", limit.value()),
+                field("limiting-member-id", Long.toHexString(limit.member())));
+      }
+    }
+  }
+}
