@@ -5,10 +5,12 @@ import io.cairn.apigrpc.wire.MalformedMessage;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.tracing.TracedRequest;
 import io.grpc.Metadata;
@@ -39,6 +41,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   final CallEnvironment environment;
   final LoopQueue loop = LoopQueue.current();
   final Caller caller;
+  private final MemoryAccount memory;
 
   /** Belongs to the queue. */
   @Nullable EventLoopCall nextInQueue;
@@ -73,6 +76,9 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   EventLoopCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {
     this.environment = environment;
     this.call = call;
+    this.memory =
+        Objects.requireNonNullElse(
+            call.getAttributes().get(RequestMetadata.MEMORY), MemoryAccount.UNLIMITED);
     this.caller =
         RequestMetadata.caller(headers, call.getAttributes().get(RequestMetadata.IDENTITY), this);
     this.metrics =
@@ -115,6 +121,17 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
 
   /** Releases what the call holds in the store. Called once, whatever ended it. */
   abstract void release();
+
+  /**
+   * Sets {@code charge} to {@code bytes}.
+   *
+   * @throws StoreException if the connection may not have that memory
+   */
+  static void require(MemoryCharge charge, long bytes) {
+    if (!charge.trySet(bytes)) {
+      throw new StoreException(new Reason.ClientMemoryExhausted());
+    }
+  }
 
   /** Whether the call has been answered completely or has gone. */
   final boolean isClosed() {
@@ -356,8 +373,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
 
   @Override
   public final MemoryAccount memory() {
-    return Objects.requireNonNullElse(
-        call.getAttributes().get(RequestMetadata.MEMORY), MemoryAccount.UNLIMITED);
+    return memory;
   }
 
   @Override

@@ -88,7 +88,8 @@ final class HealthCalls {
         close(StatusMapping.moreThanOneRequest());
         return;
       }
-      service = HealthMessages.service(message);
+      // Only the empty name is known, and any other could be long.
+      service = HealthMessages.service(message).isEmpty() ? "" : "unknown";
     }
 
     @Override

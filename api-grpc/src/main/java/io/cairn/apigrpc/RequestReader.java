@@ -4,6 +4,7 @@ package io.cairn.apigrpc;
 import io.cairn.http2.Http2Stream;
 import io.cairn.http2.grpc.MessageBuffer;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Data stays outside the heap until its message is complete and wanted. Flow control keeps it
  * below {@link #WINDOW_BYTES}, so a large request waits at its client. Its size is known from its
- * prefix; once it is admitted, the client may send all of it.
+ * prefix; once it is admitted, the client may send all of it. Data without an admission is charged
+ * to the connection.
  */
 @OnLane("event loop of the connection")
 final class RequestReader {
@@ -36,6 +38,7 @@ final class RequestReader {
   private final EventLoopCall call;
   private final boolean isGzip;
   private final MessageBuffer held;
+  private final MemoryCharge charge;
   private int wanted;
   private boolean hasEnded;
   private boolean isClosed;
@@ -47,7 +50,7 @@ final class RequestReader {
   /** Whether the call has taken that place over. */
   private boolean isPlaceHeld;
 
-  /** Watches an admitted message that is incomplete. */
+  /** Watches an admitted request until the client has sent all of it. */
   private @Nullable Future<?> stallCheck;
 
   RequestReader(Http2Stream stream, EventLoopCall call, boolean isGzip, int wanted) {
@@ -55,6 +58,7 @@ final class RequestReader {
     this.call = call;
     this.isGzip = isGzip;
     this.held = new MessageBuffer(stream.allocator());
+    this.charge = call.memory().newCharge();
     this.wanted = wanted;
   }
 
@@ -86,7 +90,9 @@ final class RequestReader {
   void close() {
     isClosed = true;
     held.clear();
+    charge.close();
     leavePlace();
+    stopChecking();
   }
 
   private void deliverSoon() {
@@ -103,8 +109,15 @@ final class RequestReader {
         }
         wanted--;
         call.onMessage(message);
+        if (isPlaceHeld && !hasEnded && !isClosed) {
+          checkLater(); // The call keeps the place, and cannot begin before the end of the stream.
+        } else if (place != null) {
+          stopChecking();
+        }
         leavePlace();
       }
+      boolean isAdmitted = place != null && !held.isEmpty() && place.isTaken();
+      EventLoopCall.require(charge, isAdmitted ? 0 : held.capacity());
     } catch (RuntimeException | Error e) {
       call.fail(e);
     }
@@ -194,13 +207,14 @@ final class RequestReader {
     }
   }
 
-  /** A client that does not send an admitted request must not block others. */
+  /** A client that sends an admitted request very slowly must not block others. */
   private void checkLater() {
+    stopChecking();
     RequestMemoryLimiter limiter = call.environment.requests();
     int seen = held.size();
     Runnable check =
         () -> {
-          if (held.size() == seen && limiter.isAwaited()) {
+          if (held.size() - seen < RequestMemoryLimiter.SMALL_BYTES && limiter.isAwaited()) {
             call.fail(new StoreException(new Reason.TooManyRequests()));
           } else {
             checkLater();
@@ -214,15 +228,19 @@ final class RequestReader {
     return null;
   }
 
-  private void leavePlace() {
+  private void stopChecking() {
     if (stallCheck != null) {
       stallCheck.cancel(false);
       stallCheck = null;
     }
+  }
+
+  private void leavePlace() {
     if (place != null && !isPlaceHeld) {
       place.giveBack();
     }
     place = null;
+    isPlaceHeld = false;
   }
 
   private int bytesMax() {

@@ -2,6 +2,7 @@
 package io.cairn.apigrpc;
 
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.grpc.Metadata;
@@ -41,6 +42,11 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
   private final UnaryMethod.Decoder<Q> decoder;
   private final Opening<Q, P> opening;
 
+  private final MemoryCharge requestCharge = memory().newCharge();
+
+  /** Covers a large part that the client has not read, unless the store has reserved its memory. */
+  private final MemoryCharge partCharge = memory().newCharge();
+
   private @Nullable Q request;
   private @Nullable Source<P> source;
 
@@ -64,6 +70,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
     super(environment, call, headers);
     this.decoder = decoder;
     this.opening = opening;
+    onEnd(partCharge::close);
   }
 
   @Override
@@ -72,6 +79,8 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
       close(StatusMapping.moreThanOneRequest());
       return;
     }
+    // The message, and the keys that the store derives from it.
+    require(requestCharge, 3L * message.length());
     request = decoder.decode(message);
   }
 
@@ -119,7 +128,11 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
       if (next != null) {
         part = null;
         asked = false;
-        if (send(parts.encode(next)) && parts.isLast(next)) {
+        Reply reply = parts.encode(next);
+        if (reply.size() > ResponseMemoryLimiter.SMALL_BYTES && !hasAccount()) {
+          require(partCharge, reply.size());
+        }
+        if (send(reply) && parts.isLast(next)) {
           closeOk();
         }
         if (call instanceof GrpcStream stream && hasAccount()) {
@@ -129,6 +142,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
         return;
       } else {
         asked = true;
+        partCharge.close();
         ask(parts);
       }
     }
@@ -151,6 +165,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
 
   @Override
   void release() {
+    requestCharge.close();
     Source<P> parts = source;
     if (parts != null) {
       parts.close();

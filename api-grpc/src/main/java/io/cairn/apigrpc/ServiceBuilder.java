@@ -43,7 +43,8 @@ final class ServiceBuilder {
     return add(
         name,
         MethodType.UNARY,
-        (environment, call, headers) -> began(new UnaryCall<>(method, environment, call, headers)));
+        (environment, call, headers) ->
+            began(new UnaryCall<>(method, false, environment, call, headers)));
   }
 
   /**
@@ -60,7 +61,7 @@ final class ServiceBuilder {
         name,
         MethodType.UNARY,
         (environment, call, headers) ->
-            endless(environment, began(new UnaryCall<>(method, environment, call, headers))));
+            endless(environment, began(new UnaryCall<>(method, true, environment, call, headers))));
   }
 
   /**

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.wire.KvRequests;
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.tracing.TracedRequest;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -20,11 +23,25 @@ import org.jspecify.annotations.Nullable;
  * <p>The request is decoded when it comes and handed to the store when the client has said that
  * nothing follows. An answer that is there at once is written at once; one that comes later, on a
  * lane of the store, is left in {@link #result} or {@link #failure} and written by the loop.
+ *
+ * <p>The request stays charged until the store has responded, even if the client cancels the call
+ * or disconnects, because the store keeps it that long.
  */
 final class UnaryCall<Q, R> extends EventLoopCall
     implements BiConsumer<@Nullable R, @Nullable Throwable> {
 
+  /** The futures and queue entries of a request in the store. */
+  private static final int PENDING_BYTES = 512;
+
+  /** A waiting contender keeps its name and value in its request, its keys and its ranges. */
+  private static final int WAITING_COPIES = 4;
+
   private final UnaryMethod<Q, R> method;
+
+  /** Whether the response may take any time, as that of a lock does. */
+  private final boolean isWaiting;
+
+  private final MemoryCharge charge = memory().newLastingCharge();
 
   private @Nullable Q request;
 
@@ -49,16 +66,19 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   UnaryCall(
       UnaryMethod<Q, R> method,
+      boolean isWaiting,
       CallEnvironment environment,
       ServerCall<Bytes, Reply> call,
       Metadata headers) {
     super(environment, call, headers);
     this.method = method;
+    this.isWaiting = isWaiting;
   }
 
   @Override
   boolean hold(RequestMemoryLimiter.Place theOneRequest) {
-    if (place != null) {
+    // A call that waits would keep the memory for large requests from all other clients.
+    if (place != null || isWaiting) {
       return false;
     }
     place = theOneRequest;
@@ -78,7 +98,14 @@ final class UnaryCall<Q, R> extends EventLoopCall
       close(StatusMapping.moreThanOneRequest());
       return;
     }
-    request = method.decoder().decode(message);
+    Q decoded = method.decoder().decode(message);
+    long messageBytes = place != null ? 0 : message.length();
+    require(
+        charge,
+        PENDING_BYTES
+            + (isWaiting ? WAITING_COPIES * messageBytes : messageBytes)
+            + (decoded instanceof TxnRequest txn ? KvRequests.decodedBytes(txn) : 0));
+    request = decoded;
   }
 
   @Override
@@ -119,6 +146,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   void takeDelivery() {
+    charge.close();
     if (isClosed() && result instanceof LongRangeResult unwanted) {
       unwanted.close();
     }
@@ -205,6 +233,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
       parts.release();
     }
     if (!asked) {
+      charge.close();
       giveBackPlace();
     }
   }

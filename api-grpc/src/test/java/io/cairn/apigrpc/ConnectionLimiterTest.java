@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,20 @@ final class ConnectionLimiterTest {
     idle.getFirst().close();
     further.setSoTimeout(PATIENCE_MILLIS);
     greet(further);
+  }
+
+  @Test
+  void idleConnectionGivesWayToAWaitingOne() throws IOException {
+    for (int i = 0; i < CONNECTIONS_MAX; i++) {
+      greet(connect());
+    }
+    Socket further = connect();
+
+    fixture.memoryNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(ConnectionLimiter.IDLE_MILLIS));
+
+    greet(further);
+    // The stream ends, or the socket times out and the test fails.
+    assertThat(idle.getFirst().getInputStream().readAllBytes()).isNotEmpty();
   }
 
   @Test

@@ -265,6 +265,26 @@ final class RequestReaderTest {
     }
   }
 
+  @Test
+  void completeRequestWithoutAnEndOfStreamReleasesItsMemoryWhenOthersWait() throws Exception {
+    start(50);
+    byte[] put =
+        PutRequest.newBuilder()
+            .setValue(ByteString.copyFrom(new byte[LARGE]))
+            .build()
+            .toByteArray();
+    try (RawStream stalled = new RawStream(address, "/etcdserverpb.KV/Put")) {
+      stalled.send(
+          ByteBuffer.allocate(5 + put.length).put((byte) 0).putInt(put.length).put(put).array());
+
+      ListenableFuture<PutResponse> next = put(connect(), "next", LARGE);
+
+      assertThat(asked()).isEqualTo("next 600000");
+      answer();
+      assertAnswered(next);
+    }
+  }
+
   /** The first bytes of a request. */
   private static byte[] beginOfLargePut() {
     return ByteBuffer.allocate(5 + SMALL).put((byte) 0).putInt(LARGE).array();

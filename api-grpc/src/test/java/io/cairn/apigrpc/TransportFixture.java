@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.protocol.RawMessages;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.transport.TransportOptions;
 import io.grpc.CallOptions;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,11 @@ final class TransportFixture implements AutoCloseable {
         }
       };
 
-  private final GrpcTransport transport = new GrpcTransport(log, Optional.empty());
+  /** The clock of {@link #memory}, which stands still unless a test moves it. */
+  final AtomicLong memoryNanos = new AtomicLong();
+
+  final ClientMemory memory;
+  private final GrpcTransport transport;
   private @Nullable InetSocketAddress address;
   private @Nullable Client client;
 
@@ -66,6 +72,23 @@ final class TransportFixture implements AutoCloseable {
     public void close() {
       var _ = channel.shutdownNow();
     }
+  }
+
+  TransportFixture() {
+    this(256 << 20);
+  }
+
+  /** A transport whose clients may hold {@code clientBytes}. */
+  TransportFixture(long clientBytes) {
+    memory = new ClientMemory(clientBytes, memoryNanos::get, log);
+    transport =
+        new GrpcTransport(
+            log,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(memory));
   }
 
   void start(StoreService store, TransportOptions options) throws IOException {
