@@ -131,13 +131,13 @@ spec:
               containerPort: 2380
             - name: metrics
               containerPort: 2381
-          # Generous, since a member that starts may wait for the others, or receive the whole state.
+          # /livez passes as soon as the process listens, also during recovery and without a majority.
           startupProbe:
             httpGet:
               path: /livez
               port: metrics
             periodSeconds: 5
-            failureThreshold: 120
+            failureThreshold: 24
           livenessProbe:
             httpGet:
               path: /livez

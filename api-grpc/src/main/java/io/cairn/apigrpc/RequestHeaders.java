@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cairn.http2.HeaderBlock;
 import io.cairn.http2.HeaderField;
 import io.cairn.http2.grpc.GrpcHeaders;
+import io.cairn.spi.store.Reason;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import java.util.Arrays;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class RequestHeaders {
   private static final String GRPC = GrpcHeaders.CONTENT_TYPE;
   private static final byte[][] NONE = {};
+
+  /** A timeout this short has passed before a call could begin, so the call must have no effect. */
+  private static final long EXPIRED_NANOS = 1_000;
 
   private String method = "";
   private String path = "";
@@ -53,6 +57,9 @@ final class RequestHeaders {
     }
     if (timeout != null && timeoutNanos == GrpcTimeout.MALFORMED) {
       return GrpcHeaders.httpError(400, StatusMapping.malformedTimeout(timeout));
+    }
+    if (timeout != null && timeoutNanos <= EXPIRED_NANOS) {
+      return GrpcHeaders.trailersOnly(StatusMapping.of(new Reason.DeadlineExceeded()));
     }
     if (!encoding.equals("identity") && !isGzip()) {
       return GrpcHeaders.trailersOnly(StatusMapping.unknownEncoding(encoding));

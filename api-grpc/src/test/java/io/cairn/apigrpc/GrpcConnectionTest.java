@@ -49,6 +49,8 @@ final class GrpcConnectionTest {
           new Row("grpc-timeout", "5", ":status=400"),
           new Row("grpc-timeout", "-5S", ":status=400"),
           new Row("grpc-timeout", "123456789S", ":status=400"),
+          new Row("grpc-timeout", "0n", "grpc-status=4"),
+          new Row("grpc-timeout", "1u", "grpc-status=4"),
           new Row("grpc-encoding", "snappy", "grpc-status=12"),
           new Row(":path", "/Echo", "malformed method name: \"/Echo\""),
           new Row(":path", "/a\r\n%\u00e9 /Echo", "unknown service a%0D%0A%25%C3%A9%20"),
