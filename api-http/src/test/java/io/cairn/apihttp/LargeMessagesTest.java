@@ -107,6 +107,9 @@ final class LargeMessagesTest {
       ((Runnable) arguments[0]).run();
       return null;
     }
+    if (method.getName().equals("txnElementsMax")) {
+      return 16;
+    }
     if (method.getName().equals("txn")) {
       return CompletableFuture.completedFuture(
           new TxnResult(HEADER, true, List.of(new PutResult(HEADER, null))));
