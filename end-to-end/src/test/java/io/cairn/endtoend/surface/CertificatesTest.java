@@ -90,6 +90,7 @@ final class CertificatesTest {
     try (EmbeddedServer registry =
         EmbeddedServer.start(
             "--data-dir=" + file("registry"),
+            "--log-level=error",
             "--backend=memory",
             "--listen-client-urls=" + url,
             "--advertise-client-urls=" + url,
@@ -103,6 +104,7 @@ final class CertificatesTest {
 
       EmbeddedServer.start(
               "--data-dir=" + file("member"),
+              "--log-level=error",
               "--listen-peer-urls=" + peerUrl,
               "--initial-advertise-peer-urls=" + peerUrl,
               "--discovery-token=t",
