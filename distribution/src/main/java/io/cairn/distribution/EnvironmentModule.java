@@ -109,7 +109,8 @@ public interface EnvironmentModule {
   @Singleton
   static ClientMemory clientMemory(
       ServerConfig config, TimeSource time, MetricRegistry metrics, EventLog log) {
-    long bytes = MemoryPlan.clientBytes(Runtime.getRuntime().maxMemory(), config.memoryBytes());
+    long bytes =
+        MemoryPlan.of(Runtime.getRuntime().maxMemory(), config.memoryBytes()).clientBytes();
     ClientMemory memory = new ClientMemory(bytes, time::nanos, log);
     metrics.add(memory);
     return memory;

@@ -20,6 +20,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
@@ -46,6 +47,7 @@ final class KernelOpening {
   private final Provider<Consensus> consensus;
   private final ServedAccess access;
   private final RequestTracer tracer;
+  private final ClientMemory clients;
 
   @Inject
   KernelOpening(
@@ -60,7 +62,8 @@ final class KernelOpening {
       GrpcPeerNetwork network,
       Provider<Consensus> consensus,
       ServedAccess access,
-      RequestTracer tracer) {
+      RequestTracer tracer,
+      ClientMemory clients) {
     this.config = config;
     this.log = log;
     this.home = home;
@@ -73,6 +76,7 @@ final class KernelOpening {
     this.consensus = consensus;
     this.access = access;
     this.tracer = tracer;
+    this.clients = clients;
   }
 
   Kernel open(StorageBackend backend, MemoryPlan plan, DescriptorPlan descriptors)
@@ -124,6 +128,8 @@ final class KernelOpening {
       engine.close();
       throw e;
     }
+    clients.setCapacity(plan.clientBytes());
+    clients.onChange(kernel::yieldToClients);
     metrics.add(kernel);
     metrics.add(replication);
     metrics.add(network);

@@ -17,6 +17,8 @@ import io.cairn.kernel.options.KernelOptions;
  *     memory with it. Large requests wait before they are proposed, and take as much at most
  * @param waitingProposals the same as a number, for small ones: the call of a client takes {@link
  *     #CALL_BYTES}
+ * @param clientBytes the memory that all client connections may hold, on the heap and in network
+ *     buffers. The value cache shrinks to make room for it
  * @param dataBytesMax the largest quota that memory permits; {@link Long#MAX_VALUE} if the data is
  *     on disk
  */
@@ -26,6 +28,7 @@ record MemoryPlan(
     long engineBytes,
     long waitingBytes,
     int waitingProposals,
+    long clientBytes,
     long dataBytesMax) {
   private static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
@@ -44,18 +47,6 @@ record MemoryPlan(
   private static final long ENGINE_BYTES_MIN = 16L << 20;
 
   /**
-   * The memory that all client connections may hold, on the heap and in network buffers. The value
-   * cache makes room for it.
-   */
-  static long clientBytes(long largestHeapBytes, long budgetBytes) {
-    return heapBytes(largestHeapBytes, budgetBytes) / 3;
-  }
-
-  private static long heapBytes(long largestHeapBytes, long budgetBytes) {
-    return budgetBytes == 0 ? largestHeapBytes : Math.min(largestHeapBytes, budgetBytes / 2);
-  }
-
-  /**
    * Whether the heap is clearly smaller than the half of the budget that it should have. What the
    * JVM reports may lack some percent of what it was given.
    */
@@ -66,7 +57,7 @@ record MemoryPlan(
   /** Divides {@code budgetBytes}, or if that is 0 what suits a heap of {@code largestHeapBytes}. */
   static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
     long budget = budgetBytes == 0 ? largestHeapBytes * 2 : budgetBytes;
-    long heapBytes = heapBytes(largestHeapBytes, budgetBytes);
+    long heapBytes = Math.min(largestHeapBytes, budget / 2);
     long engineBytesMax = budget / 4;
     long engineBytes =
         Math.clamp(
@@ -79,13 +70,14 @@ record MemoryPlan(
         engineBytes,
         heapBytes / 16,
         (int) Math.min(WAITING_PROPOSALS_MAX, heapBytes / 10 / CALL_BYTES),
+        heapBytes / 3,
         Long.MAX_VALUE);
   }
 
   /**
-   * The same for a storage engine that keeps its data on the heap. Caches get less; and once the
-   * data fills a third of the heap writes are refused, since a full heap ends the process: a value
-   * of a little more than 1 MiB takes 2 (a region of the collector's).
+   * The same for a storage engine that keeps its data on the heap. Caches and clients get less; and
+   * once the data fills a third of the heap writes are refused, since a full heap ends the process:
+   * a value of a little more than 1 MiB takes 2 (a region of the collector's).
    */
   static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);
@@ -95,6 +87,7 @@ record MemoryPlan(
         plan.engineBytes,
         plan.waitingBytes,
         plan.waitingProposals,
+        plan.clientBytes / 2,
         largestHeapBytes / 3);
   }
 

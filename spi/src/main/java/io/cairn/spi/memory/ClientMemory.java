@@ -48,7 +48,6 @@ public final class ClientMemory implements MetricSource {
 
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final long capacity;
   private final LongSupplier nanos;
   private final EventLog log;
 
@@ -74,7 +73,8 @@ public final class ClientMemory implements MetricSource {
   /** The open accounts. Guarded by its own lock. */
   private final Set<MemoryAccount> accounts = new LinkedHashSet<>();
 
-  // Both are written rarely and read by every thread that settles a charge.
+  // These are written rarely and read by every thread that settles a charge.
+  private volatile long capacity;
   private volatile long reportedStep;
   private volatile LongConsumer listener = _ -> {};
 
@@ -85,10 +85,7 @@ public final class ClientMemory implements MetricSource {
    * @param nanos a monotonic clock
    */
   public ClientMemory(long capacity, LongSupplier nanos, EventLog log) {
-    if (capacity < HEAVY_DIVISOR) {
-      throw new IllegalArgumentException("expected at least 1024 bytes, not '" + capacity + "'");
-    }
-    this.capacity = capacity;
+    this.capacity = checked(capacity);
     this.nanos = nanos;
     this.log = log;
     this.nextWarningNanos = new AtomicLong(nanos.getAsLong());
@@ -97,6 +94,12 @@ public final class ClientMemory implements MetricSource {
   /** The limit in bytes. */
   public long capacity() {
     return capacity;
+  }
+
+  /** Changes the limit, for example when the storage engine turns out to need the heap. */
+  public void setCapacity(long bytes) {
+    capacity = checked(bytes);
+    settle();
   }
 
   /** The bytes in use. */
@@ -159,7 +162,7 @@ public final class ClientMemory implements MetricSource {
     sink.gauge("cairn_client_memory_limit_bytes", "The limit of that memory.").add(capacity);
     sink.counter(
             "cairn_client_memory_refusals_total",
-            "The requests and watchers that were refused because of that limit.")
+            "The times that a connection was refused memory because of that limit.")
         .add(refusals.get());
     sink.counter(
             "cairn_client_memory_evictions_total",
@@ -250,6 +253,13 @@ public final class ClientMemory implements MetricSource {
     synchronized (accounts) {
       return List.copyOf(accounts);
     }
+  }
+
+  private static long checked(long capacity) {
+    if (capacity < HEAVY_DIVISOR) {
+      throw new IllegalArgumentException("expected at least 1024 bytes, not '" + capacity + "'");
+    }
+    return capacity;
   }
 
   private long lowWater() {
