@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one test. It uses one member and its own part of the key space, and removes
@@ -185,6 +186,21 @@ public final class Client implements AutoCloseable {
         StreamCall.open(AHEAD_MAX, patience, endpoint().leaseStreams()::leaseKeepAlive);
     toClose.push(renewals::close);
     return renewals;
+  }
+
+  /** Runs {@code cleanup} after the test, before the cleanups that were added earlier. */
+  void afterwards(Runnable cleanup) {
+    toClose.push(cleanup);
+  }
+
+  /** Makes the next call at each member log in again. */
+  void forgetTokens() {
+    endpoints.forEach(Endpoint::forgetToken);
+  }
+
+  /** A client for the same keys and the same member that sends another token, or none. */
+  Client withToken(@Nullable String token) {
+    return new Client(List.of(endpoint().withToken(() -> token)), 0, prefix, patience, toClose);
   }
 
   private void endLease(long id) {

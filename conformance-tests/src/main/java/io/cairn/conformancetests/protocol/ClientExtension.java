@@ -32,11 +32,15 @@ final class ClientExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == Client.class;
+    return parameter.getParameter().getType() == Client.class
+        || parameter.getParameter().getType() == RunContext.class;
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    if (parameter.getParameter().getType() == RunContext.class) {
+      return members(context).circumstances();
+    }
     Client client = members(context).client();
     context.getStore(NAMESPACE).put(Client.class, client); // Closed when the test has ended.
     return client;
@@ -57,6 +61,13 @@ final class ClientExtension
             .orElseThrow(() -> new IllegalStateException("a test without a rule: " + context));
     if (!members.circumstances().wants(rule)) {
       return ConditionEvaluationResult.disabled("it is not among the selected rules");
+    }
+    Class<?> suite = context.getRequiredTestClass();
+    if (suite == AuthRules.class && members.authenticates()) {
+      return ConditionEvaluationResult.disabled("it needs a server with authentication disabled");
+    }
+    if (suite == PermissionRules.class && !members.authenticates()) {
+      return ConditionEvaluationResult.disabled("it needs a server with authentication enabled");
     }
     return Differences.whatEndsTheServer(rule, members.version())
         .map(ConditionEvaluationResult::disabled)

@@ -2,18 +2,32 @@
 package io.cairn.conformancetests.protocol;
 
 import io.cairn.apiprotos.etcdserverpb.AuthGrpc;
+import io.cairn.apiprotos.etcdserverpb.AuthenticateRequest;
 import io.cairn.apiprotos.etcdserverpb.ClusterGrpc;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrpc;
 import io.cairn.apiprotos.etcdserverpb.MaintenanceGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
+import io.cairn.apiprotos.v3electionpb.ElectionGrpc;
+import io.cairn.apiprotos.v3lockpb.LockGrpc;
+import io.cairn.conformancetests.report.CannotRunException;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.netty.handler.ssl.SslContext;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A connection to one member of the cluster under test. Threads: any. */
 final class Endpoint implements AutoCloseable {
@@ -23,26 +37,50 @@ final class Endpoint implements AutoCloseable {
   /** HTTP/2's smallest flow control window: what a server may send before the client reads. */
   private static final int WINDOW_BYTES_MIN = 65_535;
 
-  private final URI uri;
-  private final ManagedChannel channel;
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  private Endpoint(URI uri, NettyChannelBuilder channel) {
-    this.uri = uri;
-    this.channel = channel.usePlaintext().maxInboundMessageSize(Integer.MAX_VALUE).build();
+  private final Supplier<NettyChannelBuilder> connector;
+  private final ManagedChannel connection;
+  private final Supplier<@Nullable String> token;
+  private final Channel channel;
+
+  private Endpoint(
+      Supplier<NettyChannelBuilder> connector,
+      ManagedChannel connection,
+      Supplier<@Nullable String> token) {
+    this.connector = connector;
+    this.connection = connection;
+    this.token = token;
+    this.channel = ClientInterceptors.intercept(connection, new WithToken());
   }
 
   /**
-   * Connects when it is first used.
+   * Connects when it is first used. As in etcdctl, an address without a scheme uses TLS if there
+   * are TLS settings.
    *
-   * @param url as {@code http://127.0.0.1:2379}, or {@code 127.0.0.1:2379}
+   * @param url as {@code https://127.0.0.1:2379}, or {@code 127.0.0.1:2379}
    */
-  static Endpoint at(String url) {
-    URI uri = URI.create(url.contains("://") ? url : "http://" + url);
-    if (!"http".equals(uri.getScheme()) || uri.getHost() == null || uri.getPort() < 0) {
-      throw new IllegalArgumentException(
-          "an endpoint is http://host:port, not '" + url + "' (TLS is not offered yet)");
+  static Endpoint at(String url, ClientTls tls) throws CannotRunException {
+    boolean hasSettings = !tls.equals(ClientTls.DEFAULT);
+    URI uri = URI.create(url.contains("://") ? url : (hasSettings ? "https://" : "http://") + url);
+    boolean secure = "https".equals(uri.getScheme());
+    if (!(secure || "http".equals(uri.getScheme())) || uri.getHost() == null || uri.getPort() < 0) {
+      throw new CannotRunException(
+          "an endpoint is http://host:port or https://host:port, not '" + url + "'");
     }
-    return new Endpoint(uri, to(uri));
+    if (hasSettings && !secure) {
+      throw new CannotRunException("TLS options are given, but '" + url + "' does not use https");
+    }
+    SslContext context = secure ? tls.context() : null;
+    Supplier<NettyChannelBuilder> connector =
+        () -> {
+          NettyChannelBuilder builder =
+              NettyChannelBuilder.forAddress(uri.getHost(), uri.getPort())
+                  .maxInboundMessageSize(Integer.MAX_VALUE);
+          return context == null ? builder.usePlaintext() : builder.sslContext(context);
+        };
+    return new Endpoint(connector, connector.get().build(), () -> null);
   }
 
   /**
@@ -50,11 +88,44 @@ final class Endpoint implements AutoCloseable {
    * use up the window of their connection, and then stop all others on it.
    */
   Endpoint unshared() {
-    return new Endpoint(uri, to(uri).flowControlWindow(WINDOW_BYTES_MIN));
+    return new Endpoint(
+        connector, connector.get().flowControlWindow(WINDOW_BYTES_MIN).build(), token);
   }
 
-  private static NettyChannelBuilder to(URI uri) {
-    return NettyChannelBuilder.forAddress(uri.getHost(), uri.getPort());
+  /** This connection with another token, or with none. */
+  Endpoint withToken(Supplier<@Nullable String> other) {
+    return new Endpoint(connector, connection, other);
+  }
+
+  /** Makes the next call log in again, if this endpoint has a session. */
+  void forgetToken() {
+    if (token instanceof Session session) {
+      session.forget();
+    }
+  }
+
+  /** Logs in and returns the token. */
+  String authenticate(Login login) {
+    return withToken(() -> null)
+        .auth()
+        .authenticate(
+            AuthenticateRequest.newBuilder()
+                .setName(login.user())
+                .setPassword(login.password())
+                .build())
+        .getToken();
+  }
+
+  LockGrpc.LockFutureStub locks() {
+    return limited(LockGrpc.newFutureStub(channel));
+  }
+
+  ElectionGrpc.ElectionFutureStub elections() {
+    return limited(ElectionGrpc.newFutureStub(channel));
+  }
+
+  ElectionGrpc.ElectionStub electionStreams() {
+    return ElectionGrpc.newStub(channel);
   }
 
   KVGrpc.KVBlockingStub kv() {
@@ -105,6 +176,20 @@ final class Endpoint implements AutoCloseable {
 
   @Override
   public void close() {
-    channel.shutdownNow();
+    connection.shutdownNow();
+  }
+
+  private final class WithToken implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      Metadata headers = new Metadata();
+      String current = token.get();
+      if (current != null) {
+        headers.put(TOKEN, current);
+      }
+      return MetadataUtils.newAttachHeadersInterceptor(headers)
+          .interceptCall(method, options, next);
+    }
   }
 }

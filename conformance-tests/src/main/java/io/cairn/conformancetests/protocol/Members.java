@@ -2,6 +2,7 @@
 package io.cairn.conformancetests.protocol;
 
 import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.AuthRoleListRequest;
 import io.cairn.apiprotos.etcdserverpb.StatusRequest;
 import io.cairn.conformancetests.report.CannotRunException;
 import io.grpc.StatusRuntimeException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints of the cluster under test, and the restrictions of the run. Threads: one test at a
@@ -18,11 +20,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Members implements AutoCloseable {
   private final List<Endpoint> endpoints;
   private final String version;
+  private final boolean authenticates;
   private final RunContext runContext;
   private final AtomicInteger clients = new AtomicInteger();
   private final ByteString prefix;
 
-  private Members(List<Endpoint> endpoints, String version, RunContext runContext) {
+  private Members(
+      List<Endpoint> endpoints, String version, boolean authenticates, RunContext runContext) {
+    this.authenticates = authenticates;
     this.endpoints = List.copyOf(endpoints);
     this.version = version;
     this.runContext = runContext;
@@ -40,20 +45,75 @@ final class Members implements AutoCloseable {
   static Members connect(List<String> urls, RunContext runContext) throws CannotRunException {
     List<Endpoint> endpoints = new ArrayList<>();
     String version = "";
-    for (String url : urls) {
-      try {
-        Endpoint endpoint = Endpoint.at(url);
+    boolean authenticates = false;
+    try {
+      for (String url : urls) {
+        Endpoint endpoint = Endpoint.at(url, runContext.tls());
         endpoints.add(endpoint);
-        version = endpoint.maintenance().status(StatusRequest.getDefaultInstance()).getVersion();
-      } catch (StatusRuntimeException e) {
-        endpoints.forEach(Endpoint::close);
-        throw new CannotRunException("no member answers at " + url + ": " + e.getMessage(), e);
-      } catch (IllegalArgumentException e) {
-        endpoints.forEach(Endpoint::close);
-        throw new CannotRunException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+        authenticates = authenticates(endpoint, url);
+        if (authenticates) {
+          endpoint = asAdministrator(endpoint, url, runContext.login());
+          endpoints.set(endpoints.size() - 1, endpoint);
+        }
+        version = version(endpoint, url);
       }
+    } catch (CannotRunException e) {
+      endpoints.forEach(Endpoint::close);
+      throw e;
+    } catch (IllegalArgumentException e) {
+      endpoints.forEach(Endpoint::close);
+      throw new CannotRunException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
     }
-    return new Members(endpoints, version, runContext);
+    return new Members(endpoints, version, authenticates, runContext);
+  }
+
+  /** Asks by a login without a name, because etcd 3.4 has no AuthStatus. */
+  private static boolean authenticates(Endpoint endpoint, String url) throws CannotRunException {
+    try {
+      var _ = endpoint.authenticate(new Login("", ""));
+      return true;
+    } catch (StatusRuntimeException e) {
+      return switch (e.getStatus().getCode()) {
+        case UNAVAILABLE, DEADLINE_EXCEEDED -> throw noAnswer(url, e);
+        case INVALID_ARGUMENT -> true;
+        default -> false;
+      };
+    }
+  }
+
+  private static Endpoint asAdministrator(Endpoint anonymous, String url, @Nullable Login login)
+      throws CannotRunException {
+    Endpoint endpoint =
+        login == null ? anonymous : anonymous.withToken(new Session(anonymous, login));
+    try {
+      var _ = endpoint.auth().roleList(AuthRoleListRequest.getDefaultInstance());
+      return endpoint;
+    } catch (StatusRuntimeException e) {
+      throw new CannotRunException(
+          "%s requires a login; give a user with the role root by '--user' (%s)"
+              .formatted(url, e.getMessage()),
+          e);
+    }
+  }
+
+  private static String version(Endpoint endpoint, String url) throws CannotRunException {
+    try {
+      return endpoint.maintenance().status(StatusRequest.getDefaultInstance()).getVersion();
+    } catch (StatusRuntimeException e) {
+      throw noAnswer(url, e);
+    }
+  }
+
+  private static CannotRunException noAnswer(String url, StatusRuntimeException e) {
+    String reason =
+        (e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause().getMessage()))
+            .replace('\n', ' ');
+    return new CannotRunException("no member answers at " + url + ": " + reason, e);
+  }
+
+  /** Whether authentication is enabled. */
+  boolean authenticates() {
+    return authenticates;
   }
 
   /** The version of etcd that they report, such as {@code 3.7.1}. */

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tests whether a cluster implements etcd's v3 API.
@@ -44,6 +45,9 @@ public final class ProtocolExamination {
           AlarmRules.class,
           ClusterRules.class,
           AuthRules.class,
+          PermissionRules.class,
+          LockRules.class,
+          ElectionRules.class,
           HeaderRules.class,
           LimitRules.class,
           HistoryRules.class);
@@ -56,12 +60,13 @@ public final class ProtocolExamination {
           Rule.must("FORM-90", "a call that requires a leader is refused without one")
               .withUntested("the kit cannot isolate a member"),
           Rule.must("CLUSTER-90", "members can be added, promoted, updated and removed")
-              .withUntested("it would change the cluster under test"),
-          Rule.must("AUTH-90", "with authentication on, permissions are checked")
-              .withUntested("it would lock other clients out of the server under test"));
+              .withUntested("it would change the cluster under test"));
 
   private final List<String> urls;
   private boolean shared;
+  private ClientTls tls = ClientTls.DEFAULT;
+  private @Nullable Login login;
+  private Consumer<String> steps = line -> {};
   private Duration patience = Duration.ofSeconds(20);
   private List<String> only = List.of();
   private Consumer<String> progress = line -> {};
@@ -76,6 +81,24 @@ public final class ProtocolExamination {
    */
   public ProtocolExamination sharingTheStore() {
     shared = true;
+    return this;
+  }
+
+  /** Connects with these TLS settings. */
+  public ProtocolExamination tls(ClientTls settings) {
+    tls = settings;
+    return this;
+  }
+
+  /** Logs in if authentication is enabled. The user must have the role {@code root}. */
+  public ProtocolExamination login(String user, String password) {
+    login = new Login(user, password);
+    return this;
+  }
+
+  /** Reports each group of rules when it starts; called on the thread of the test. */
+  public ProtocolExamination tellingSteps(Consumer<String> listener) {
+    steps = listener;
     return this;
   }
 
@@ -108,12 +131,16 @@ public final class ProtocolExamination {
    * @throws CannotRunException if a member does not answer
    */
   public Report run() throws CannotRunException {
-    try (Members members = Members.connect(urls, new RunContext(shared, patience, only))) {
+    try (Members members =
+        Members.connect(urls, new RunContext(shared, patience, only, tls, login))) {
       Examination examination =
           new Examination(catalogue(), String.join(" ", urls))
               .given(Members.class, members)
               .parameter("version", members.version())
               .parameter("store", shared ? "shared" : "own")
+              .parameter("authentication", members.authenticates() ? "enabled" : "disabled")
+              .parameter("client certificate", tls.certFile() == null ? "none" : "presented")
+              .tellingSteps(steps)
               .telling(progress);
       Differences.of(members.version()).forEach(examination::explain);
       return examination.run(SUITES);

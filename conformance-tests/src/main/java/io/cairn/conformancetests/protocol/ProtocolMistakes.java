@@ -29,6 +29,10 @@ final class ProtocolMistakes {
               "EVENT",
               "events are sent per key and not per revision, or history and new"
                   + " events overlap where they meet"),
+          Map.entry("ELECT", "the leader is not the candidate with the lowest create revision"),
+          Map.entry("LOCK", "a waiter proceeds before every older key under the name is deleted"),
+          Map.entry(
+              "PERM", "only the first key or the executed branch is checked, or a check is cached"),
           Map.entry("EXPIRY", "the time of a lease runs from its grant although it was renewed"),
           Map.entry("FILTER", "filters are applied after the limit, or change the count"),
           Map.entry(

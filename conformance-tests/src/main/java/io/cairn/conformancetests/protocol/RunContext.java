@@ -3,6 +3,7 @@ package io.cairn.conformancetests.protocol;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a run.
@@ -10,8 +11,11 @@ import java.util.List;
  * @param shared whether other clients use the store
  * @param patience the time to wait for expected events
  * @param only the rules to test, all if empty
+ * @param tls the settings for endpoints with TLS
+ * @param login the user with the role root, or null
  */
-record RunContext(boolean shared, Duration patience, List<String> only) {
+record RunContext(
+    boolean shared, Duration patience, List<String> only, ClientTls tls, @Nullable Login login) {
   /** Copies the list. */
   RunContext {
     only = List.copyOf(only);

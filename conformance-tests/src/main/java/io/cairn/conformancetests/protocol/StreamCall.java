@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,13 @@ public final class StreamCall<Q, R> implements AutoCloseable {
       int aheadMax, Duration patience, Function<StreamObserver<R>, StreamObserver<Q>> call) {
     StreamCall<Q, R> stream = new StreamCall<>(aheadMax, patience);
     var _ = call.apply(stream.observer);
+    return stream;
+  }
+
+  /** Starts a call whose only request {@code call} sends. */
+  static <Q, R> StreamCall<Q, R> observe(Duration patience, Consumer<StreamObserver<R>> call) {
+    StreamCall<Q, R> stream = new StreamCall<>(1, patience);
+    call.accept(stream.observer);
     return stream;
   }
 

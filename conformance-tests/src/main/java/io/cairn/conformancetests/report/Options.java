@@ -20,9 +20,20 @@ public final class Options {
    * @throws CannotRunException if one is none, or has no value
    */
   public static Options parse(List<String> arguments) throws CannotRunException {
+    return parse(arguments, Set.of());
+  }
+
+  /**
+   * Takes all arguments as options. One of the {@code switches} without a value stands for {@code
+   * true}.
+   *
+   * @throws CannotRunException if an argument is not an option, or has no value
+   */
+  public static Options parse(List<String> arguments, Set<String> switches)
+      throws CannotRunException {
     Options options = new Options();
     for (int i = 0; i < arguments.size(); i++) {
-      String argument = arguments.get(i);
+      String argument = arguments.get(i) + (switches.contains(arguments.get(i)) ? "=true" : "");
       if (!argument.startsWith("--")) {
         throw new CannotRunException("'" + argument + "' is no option; options begin with '--'");
       }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Runs a kit: reads the common options, and writes the reports. */
 final class Runner {
@@ -44,7 +45,7 @@ final class Runner {
     }
     try {
       KitCommand command = command(arguments.getFirst());
-      Options options = Options.parse(arguments.subList(1, arguments.size()));
+      Options options = Options.parse(arguments.subList(1, arguments.size()), switches(command));
       options.requireOnly(names(command));
       prepare(options);
       Optional<Path> json = fileFor(options.find("--json"));
@@ -77,6 +78,14 @@ final class Runner {
     command.optionLines().forEach(line -> names.add(firstWord(line)));
     COMMON.forEach(line -> names.add(firstWord(line)));
     return names;
+  }
+
+  /** The options whose line of help shows no value. */
+  private static Set<String> switches(KitCommand command) {
+    return command.optionLines().stream()
+        .filter(line -> line.matches("\\S+  .*"))
+        .map(Runner::firstWord)
+        .collect(Collectors.toSet());
   }
 
   private static String firstWord(String line) {

@@ -50,7 +50,9 @@ final class ProtocolExaminationTest {
     }
 
     assertThatThrownBy(() ->
-            Members.connect(List.of(url), new RunContext(false, Duration.ofSeconds(5), List.of())))
+            Members.connect(
+                List.of(url),
+                new RunContext(false, Duration.ofSeconds(5), List.of(), ClientTls.DEFAULT, null)))
         .isInstanceOf(CannotRunException.class)
         .hasMessageStartingWith("no member answers at " + url + ": UNAVAILABLE")
         .message()
@@ -110,9 +112,19 @@ final class ProtocolExaminationTest {
   @Test
   void unreachableServerIsNotExamined() throws Exception {
     assertCannotRun("'--endpoint' is needed");
-    assertCannotRun("an endpoint is http://host:port", "--endpoint", "https://127.0.0.1:2379");
-    assertCannotRun("no member answers at 127.0.0.1:1", "--endpoint", "127.0.0.1:1");
-    assertCannotRun("is 'own' or 'shared'", "--endpoint", "127.0.0.1:1", "--store", "mine");
+    String unused;
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      unused = "127.0.0.1:" + socket.getLocalPort();
+    }
+    assertCannotRun("an endpoint is http://host:port", "--endpoint", "ftp://" + unused);
+    assertCannotRun("no member answers at " + unused, "--endpoint", unused);
+    assertCannotRun("is 'own' or 'shared'", "--endpoint", unused, "--store", "mine");
+    assertCannotRun("does not use https", "--endpoint", "http://" + unused, "--cacert=ca.pem");
+    assertCannotRun(
+        "cannot read certificates from 'absent.pem'", "--endpoint", unused, "--cacert=absent.pem");
+    assertCannotRun("must be given together", "--endpoint", unused, "--cert=cert.pem");
+    assertCannotRun("'--password' needs '--user'", "--endpoint", unused, "--password=x");
+    assertCannotRun("no rule or group 'LOCKS'", "--endpoint", unused, "--rule=LOCKS");
   }
 
   private static void assertCannotRun(String why, String... arguments) throws Exception {

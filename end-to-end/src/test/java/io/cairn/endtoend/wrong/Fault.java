@@ -3,6 +3,7 @@ package io.cairn.endtoend.wrong;
 
 import com.google.protobuf.Message;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The error of a faulty server; everything else is correct. Calls come from any thread. */
 interface Fault {
@@ -12,6 +13,11 @@ interface Fault {
   /** Answers a request of a call with one answer. */
   default Message answer(Message request, Right right) {
     return right.ask(request);
+  }
+
+  /** Replaces the token of a call of {@code method}, such as {@code etcdserverpb.KV/Put}. */
+  default @Nullable String token(String method, @Nullable String presented) {
+    return presented;
   }
 
   /** Replaces a request on a stream. */

@@ -8,14 +8,25 @@ import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrpc;
 import io.cairn.apiprotos.etcdserverpb.MaintenanceGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
+import io.cairn.apiprotos.v3electionpb.ElectionGrpc;
+import io.cairn.apiprotos.v3lockpb.LockGrpc;
 import io.cairn.conformancetests.protocol.RawMessages;
 import io.cairn.endtoend.wrong.Fault.SlowReader;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.HandlerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -24,6 +35,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -50,10 +62,18 @@ final class FaultyProxy implements AutoCloseable {
       List.of(
           AuthGrpc.getServiceDescriptor(),
           ClusterGrpc.getServiceDescriptor(),
+          ElectionGrpc.getServiceDescriptor(),
           KVGrpc.getServiceDescriptor(),
+          LockGrpc.getServiceDescriptor(),
           LeaseGrpc.getServiceDescriptor(),
           MaintenanceGrpc.getServiceDescriptor(),
           WatchGrpc.getServiceDescriptor());
+
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** The headers for the calls that are made on behalf of the current call. */
+  private static final Context.Key<Metadata> FORWARDED = Context.key("forwarded");
 
   private final Fault fault;
   private final ManagedChannel right;
@@ -69,6 +89,7 @@ final class FaultyProxy implements AutoCloseable {
     this.right =
         NettyChannelBuilder.forAddress("127.0.0.1", rightPort)
             .usePlaintext()
+            .intercept(new Tokens())
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .build();
     SERVICES.forEach(service ->
@@ -76,6 +97,7 @@ final class FaultyProxy implements AutoCloseable {
     this.server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .executor(threads)
+            .intercept(new Tokens())
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .fallbackHandlerRegistry(new Everything())
             .build()
@@ -96,6 +118,30 @@ final class FaultyProxy implements AutoCloseable {
     server.shutdownNow();
     right.shutdownNow();
     threads.shutdownNow();
+  }
+
+  /** Passes the client's token on to the right server. */
+  private final class Tokens implements ServerInterceptor, ClientInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      Metadata forwarded = new Metadata();
+      String token =
+          fault.token(call.getMethodDescriptor().getFullMethodName(), headers.get(TOKEN));
+      if (token != null) {
+        forwarded.put(TOKEN, token);
+      }
+      return Contexts.interceptCall(
+          Context.current().withValue(FORWARDED, forwarded), call, headers, next);
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      return MetadataUtils.newAttachHeadersInterceptor(
+              Objects.requireNonNullElseGet(FORWARDED.get(), Metadata::new))
+          .interceptCall(method, options, next);
+    }
   }
 
   /** Serves any method. */

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.wrong;
 
+import io.cairn.apiprotos.etcdserverpb.AuthRoleRevokePermissionRequest;
+import io.cairn.apiprotos.etcdserverpb.AuthRoleRevokePermissionResponse;
+import io.cairn.apiprotos.etcdserverpb.AuthUserChangePasswordRequest;
+import io.cairn.apiprotos.etcdserverpb.AuthUserChangePasswordResponse;
+import io.cairn.apiprotos.v3electionpb.LeaderRequest;
+import io.cairn.apiprotos.v3electionpb.LeaderResponse;
+import io.cairn.apiprotos.v3electionpb.ProclaimRequest;
+import io.cairn.apiprotos.v3electionpb.ProclaimResponse;
+import io.cairn.apiprotos.v3lockpb.UnlockRequest;
+import io.cairn.apiprotos.v3lockpb.UnlockResponse;
 import io.cairn.endtoend.wrong.Fault.SlowReader;
 import java.util.List;
 import java.util.function.Supplier;
@@ -66,7 +76,63 @@ final class WrongServers {
           new WrongServer("keys outlive lease", "LEASE-4", StreamFaults::keysOutliveLease),
           new WrongServer("unknown lease renewed", "LEASE-7", StreamFaults::unknownLeaseRenewed),
           new WrongServer("damaged backup", "MAINT-9", StreamFaults::damagedBackup),
-          new WrongServer("unsteady hash", "MAINT-4", StreamFaults::unsteadyHash));
+          new WrongServer("unsteady hash", "MAINT-4", StreamFaults::unsteadyHash),
+          new WrongServer("lock with another lease", "LOCK-1", QueueFaults::lockWithAnotherLease),
+          new WrongServer(
+              "unlock ignored",
+              "LOCK-2",
+              () -> QueueFaults.ignored(UnlockRequest.class, UnlockResponse.getDefaultInstance())),
+          new WrongServer("lock does not wait", "LOCK-3", QueueFaults::lockDoesNotWait),
+          new WrongServer("lock outlives lease", "LOCK-4", QueueFaults::revocationIgnored),
+          new WrongServer("holder waits for itself", "LOCK-5", QueueFaults::lockWithAnotherLease),
+          new WrongServer("lease of lock not checked", "LOCK-6", QueueFaults::lockWithAnotherLease),
+          new WrongServer("value of candidate lost", "ELECT-1", QueueFaults::valueOfCandidateLost),
+          new WrongServer(
+              "empty leader",
+              "ELECT-2",
+              () -> QueueFaults.ignored(LeaderRequest.class, LeaderResponse.getDefaultInstance())),
+          new WrongServer("campaign does not wait", "ELECT-3", QueueFaults::campaignDoesNotWait),
+          new WrongServer(
+              "proclamation ignored",
+              "ELECT-4",
+              () ->
+                  QueueFaults.ignored(
+                      ProclaimRequest.class, ProclaimResponse.getDefaultInstance())),
+          new WrongServer("observed twice", "ELECT-5", QueueFaults::observersSeeEverythingTwice),
+          new WrongServer("leader outlives lease", "ELECT-6", QueueFaults::revocationIgnored));
+
+  /** The faults of a server with authentication enabled. */
+  static final List<WrongServer> WITH_LOGIN =
+      List.of(
+          new WrongServer(
+              "unknown users revealed", "PERM-1", PermissionFaults::unknownUsersRevealed),
+          new WrongServer("anonymous is root", "PERM-2", PermissionFaults::anonymousIsRoot),
+          new WrongServer("any token is root", "PERM-3", PermissionFaults::anyTokenIsRoot),
+          new WrongServer(
+              "deletions unchecked", "PERM-4", () -> PermissionFaults.unchecked("DeleteRange")),
+          new WrongServer("ranges unchecked", "PERM-5", () -> PermissionFaults.unchecked("Range")),
+          new WrongServer(
+              "transactions unchecked", "PERM-6", () -> PermissionFaults.unchecked("Txn")),
+          new WrongServer(
+              "watchers unchecked", "PERM-7", () -> PermissionFaults.unchecked("Watch")),
+          new WrongServer(
+              "permission stays",
+              "PERM-8",
+              () ->
+                  QueueFaults.ignored(
+                      AuthRoleRevokePermissionRequest.class,
+                      AuthRoleRevokePermissionResponse.getDefaultInstance())),
+          new WrongServer(
+              "roles for the asking", "PERM-9", () -> PermissionFaults.unchecked("UserGrantRole")),
+          new WrongServer(
+              "password stays",
+              "PERM-10",
+              () ->
+                  QueueFaults.ignored(
+                      AuthUserChangePasswordRequest.class,
+                      AuthUserChangePasswordResponse.getDefaultInstance())),
+          new WrongServer(
+              "revocations unchecked", "PERM-11", () -> PermissionFaults.unchecked("LeaseRevoke")));
 
   private WrongServers() {}
 }

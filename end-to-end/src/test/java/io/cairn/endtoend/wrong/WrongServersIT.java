@@ -2,11 +2,13 @@
 package io.cairn.endtoend.wrong;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.cairn.conformancetests.protocol.ProtocolExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.report.RuleResult;
+import io.cairn.endtoend.RootLogin;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.WrongServers.WrongServer;
 import java.nio.file.Path;
@@ -15,10 +17,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The protocol kit notices every server that is wrong, and is content with the right one. */
 final class WrongServersIT {
@@ -28,28 +30,45 @@ final class WrongServersIT {
   @TempDir static Path folder;
 
   private static ServerProcess right;
+  private static ServerProcess guarded;
 
   @BeforeAll
   static void start() throws Exception {
     right =
         ServerProcess.start(ServerProcess.Kind.CAIRN, folder.resolve("m1"), "--backend", "memory");
+    guarded =
+        ServerProcess.start(
+            ServerProcess.Kind.CAIRN,
+            folder.resolve("guarded"),
+            "--backend=memory",
+            "--bcrypt-cost=4");
+    RootLogin.enable(guarded.port());
   }
 
   @AfterAll
   static void stop() {
     right.close();
+    guarded.close();
   }
 
+  /** {@code -Dcairn.rules=LOCK.*} selects the servers by a pattern for their rules. */
   static Stream<WrongServer> wrongServers() {
-    return WrongServers.ALL.stream();
+    String rules = System.getProperty("cairn.rules", ".*");
+    return Stream.concat(WrongServers.ALL.stream(), WrongServers.WITH_LOGIN.stream())
+        .filter(wrong -> wrong.rule().matches(rules));
+  }
+
+  private static int portFor(WrongServer wrong) {
+    return (WrongServers.WITH_LOGIN.contains(wrong) ? guarded : right).port();
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("wrongServers")
   void wrongServerBreaksItsRule(WrongServer wrong) throws Exception {
-    try (FaultyProxy proxy = FaultyProxy.start(right.port(), wrong.fault().get())) {
+    try (FaultyProxy proxy = FaultyProxy.start(portFor(wrong), wrong.fault().get())) {
       Report report =
           new ProtocolExamination(List.of(proxy.url()))
+              .login("root", RootLogin.PASSWORD)
               .only(List.of(wrong.rule()))
               .patience(PATIENCE)
               .run();
@@ -62,11 +81,23 @@ final class WrongServersIT {
     }
   }
 
-  @Test
-  void rightServerBreaksNoneOfThem() throws Exception {
-    List<String> rules = wrongServers().map(WrongServer::rule).distinct().toList();
-    try (FaultyProxy proxy = FaultyProxy.start(right.port(), Fault.NONE)) {
-      Report report = new ProtocolExamination(List.of(proxy.url())).only(rules).run();
+  @ParameterizedTest(name = "with login: {0}")
+  @ValueSource(booleans = {false, true})
+  void rightServerBreaksNoneOfThem(boolean withLogin) throws Exception {
+    int port = (withLogin ? guarded : right).port();
+    List<String> rules =
+        wrongServers()
+            .filter(wrong -> portFor(wrong) == port)
+            .map(WrongServer::rule)
+            .distinct()
+            .toList();
+    assumeThat(rules).isNotEmpty();
+    try (FaultyProxy proxy = FaultyProxy.start(port, Fault.NONE)) {
+      Report report =
+          new ProtocolExamination(List.of(proxy.url()))
+              .login("root", RootLogin.PASSWORD)
+              .only(rules)
+              .run();
 
       assertThat(tested(report))
           .as(report.toText())

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.protocol;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The token of the run's login at one member. It is renewed before a server lets it expire, and
+ * after the kit has changed users or roles, which invalidates signed tokens. Threads: any.
+ */
+final class Session implements Supplier<@Nullable String> {
+  private static final Duration AGE_MAX = Duration.ofSeconds(30);
+
+  private final Endpoint endpoint;
+  private final Login login;
+  private @Nullable String token;
+  private long issuedNanos;
+
+  Session(Endpoint endpoint, Login login) {
+    this.endpoint = endpoint;
+    this.login = login;
+  }
+
+  @Override
+  public synchronized @Nullable String get() {
+    if (token == null || System.nanoTime() - issuedNanos > AGE_MAX.toNanos()) {
+      token = endpoint.authenticate(login);
+      issuedNanos = System.nanoTime();
+    }
+    return token;
+  }
+
+  synchronized void forget() {
+    token = null;
+  }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Calls that wait in the queue of a lock or an election. */
+final class Waiting {
+  /** Longer than any test, so that only a revocation ends the lease. */
+  static final long TTL_SECONDS = 600;
+
+  /** A server that does not make a call wait responds within this time, unless it is busy. */
+  private static final long QUIET_MILLIS = 200;
+
+  private Waiting() {}
+
+  /** The key with which a lease queues under a name. */
+  static ByteString keyOf(ByteString name, long lease) {
+    return name.concat(Requests.bytes("/" + Long.toHexString(lease)));
+  }
+
+  /** Starts a call, and returns when its key is in the queue and the call is seen to wait. */
+  static <R> Future<R> enqueue(Client client, ByteString key, Supplier<Future<R>> call) {
+    Watchers watchers = client.watchers();
+    var _ = watchers.begin(Requests.watch(key));
+    Future<R> future = call.get();
+    client.afterwards(() -> future.cancel(true));
+    assertThat(watchers.events(1).getFirst().getKv().getKey()).isEqualTo(key);
+    assertWaits(future);
+    return future;
+  }
+
+  static void assertWaits(Future<?> call) {
+    assertThatThrownBy(
+            () -> call.get(QUIET_MILLIS, TimeUnit.MILLISECONDS),
+            "the call must wait for its predecessor")
+        .isInstanceOf(TimeoutException.class);
+  }
+
+  /** The response of a call; a refusal is thrown as a blocking stub throws it. */
+  static <R> R responseOf(Client client, Future<R> call) throws Exception {
+    try {
+      return call.get(client.patience().toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof StatusRuntimeException refusal ? refusal : e;
+    }
+  }
+}
