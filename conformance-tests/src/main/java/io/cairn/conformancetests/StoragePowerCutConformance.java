@@ -50,17 +50,17 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
       return;
     }
     if (images() == 0) {
-      throw notTried(reporter, "turned off");
+      throw notTried("turned off");
     }
     if (!PowerCuts.areAvailable()) {
-      throw notTried(reporter, "strace is not installed or may not trace");
+      throw notTried("strace is not installed or may not trace");
     }
     int commits = Level.ofThisRun().pick(150, 400);
     PowerCuts.Report report;
     try {
       report = new PowerCuts(backend(), jars(), subdirectory("cuts"), seed, commits).run(images());
     } catch (PowerCuts.UnsupportedAccess e) {
-      throw notTried(reporter, e.getMessage() + ", which the recording cannot follow");
+      throw notTried(e.getMessage() + ", which the recording cannot follow");
     }
 
     if (report.failures().size() > report.refusedZeros().size()) {
@@ -73,8 +73,7 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     }
   }
 
-  private static TestAbortedException notTried(TestReporter reporter, String reason) {
-    Remark.NOT_TRIED.publish(reporter, "power cuts (" + reason + ")");
-    return new TestAbortedException(reason);
+  private static TestAbortedException notTried(String reason) {
+    return Remark.NOT_TRIED.abort("power cuts (" + reason + ")");
   }
 }

@@ -35,6 +35,7 @@ public abstract class ConsensusConformance extends ProposalRules {
   class Changes {
     @Test
     void anAcceptedChangeTakesEffectWhenItIsApplied() {
+      requireReplication();
       Cluster cluster = clusterOf(1);
 
       Command change = cluster.alone().change(Kind.ADD_LEARNER, 9);
@@ -48,6 +49,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
     @Test
     void aRefusedChangeHasNone() {
+      requireReplication();
       Cluster cluster = clusterOf(1);
       cluster.alone().machine().refuseChanges();
 
@@ -98,7 +100,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
     @Test
     void proposalWithinCallIsAnsweredAfterIt() {
-      for (int size : List.of(1, 3)) {
+      for (int size : replicates() ? List.of(1, 3) : List.of(1)) {
         Cluster cluster = clusterOf(size);
         Member leader = cluster.leader();
         leader
@@ -312,7 +314,7 @@ public abstract class ConsensusConformance extends ProposalRules {
     @ParameterizedTest(name = "-Dcairn.seed={0}")
     @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
     void responsesAreCorrectUnderFaults(long seed) {
-      int size = List.of(1, 3, 3, 5).get((int) (seed & 3));
+      int size = replicates() ? List.of(1, 3, 3, 5).get((int) (seed & 3)) : 1;
       Cluster cluster = new Cluster(fixture(), seed, size);
 
       List<String> violations = new RandomFaults(cluster).run(Level.ofThisRun().pick(300, 1_500));

@@ -33,6 +33,7 @@ public final class ConsensusExamination {
   public Report run() {
     return new Examination(ConsensusRules.CATALOGUE, subject)
         .given(ConsensusFixture.class, fixture)
+        .capabilities(fixture.capabilities())
         .telling(progress)
         .run(GivenConsensusConformance.class);
   }

@@ -3,14 +3,26 @@ package io.cairn.conformancetests.consensus;
 
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
+import java.util.List;
 
 /** Provides the engine to test. */
 @FunctionalInterface
 public interface ConsensusFixture {
+  /** The capability to run clusters of several members and to change their membership. */
+  String REPLICATION = "replication";
+
   /**
    * A member that has not started. It must use nothing outside of the surroundings, and should keep
    * few log entries for others, a few hundred at most: only then do members that were down need a
    * snapshot, which C13 to C15 test.
    */
   Consensus member(ConsensusOptions options, Surroundings surroundings);
+
+  /**
+   * The capabilities of the engine. Without {@link #REPLICATION} the kit runs only clusters of one
+   * member, and reports the rules about several members as not applicable.
+   */
+  default List<String> capabilities() {
+    return List.of(REPLICATION);
+  }
 }

@@ -4,6 +4,7 @@ package io.cairn.conformancetests.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.consensus.Consensus;
@@ -34,7 +35,21 @@ abstract class ProposalRules {
   protected abstract ConsensusFixture fixture();
 
   final Cluster clusterOf(int size) {
+    if (size > 1) {
+      requireReplication();
+    }
     return new Cluster(fixture(), SEED, size);
+  }
+
+  final boolean replicates() {
+    return fixture().capabilities().contains(ConsensusFixture.REPLICATION);
+  }
+
+  /** Ends the test unless the engine supports several members. */
+  final void requireReplication() {
+    if (!replicates()) {
+      throw Remark.NOT_APPLICABLE.abort("tests with several members");
+    }
   }
 
   static List<Command> propose(Member member, int count) {

@@ -68,7 +68,7 @@ public final class Examination {
 
   /** States the capabilities of the subject in the report. */
   public Examination capabilities(List<String> names) {
-    return parameter("capabilities", names.isEmpty() ? "none" : String.join(", ", names));
+    return parameter(Report.CAPABILITIES, names.isEmpty() ? "none" : String.join(", ", names));
   }
 
   /**

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.TestReporter;
+import org.opentest4j.TestAbortedException;
 
 /** A statement of a test that qualifies the result of its rules. The report shows it as a note. */
 public enum Remark {
@@ -30,6 +31,13 @@ public enum Remark {
     reporter.publishEntry(key, text);
   }
 
+  /**
+   * An exception that ends the running test with this remark; a build shows the test as skipped.
+   */
+  public TestAbortedException abort(String text) {
+    return new Abort(this, text);
+  }
+
   static Optional<Remark> findByKey(String key) {
     return Arrays.stream(values()).filter(remark -> remark.key.equals(key)).findAny();
   }
@@ -47,5 +55,18 @@ public enum Remark {
         .map(note -> note.substring(prefix.length()))
         .distinct()
         .toList();
+  }
+
+  static final class Abort extends TestAbortedException {
+    private static final long serialVersionUID = 1L;
+
+    final Remark remark;
+    final String text;
+
+    private Abort(Remark remark, String text) {
+      super(remark.note(text));
+      this.remark = remark;
+      this.text = text;
+    }
   }
 }

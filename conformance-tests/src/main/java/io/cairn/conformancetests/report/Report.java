@@ -33,6 +33,8 @@ public record Report(
     List<RuleResult> results,
     List<Failure> strays) {
 
+  static final String CAPABILITIES = "capabilities";
+
   private static final int UNTRIED_RULES_MAX = 20;
 
   /** Copies the collections. */
@@ -104,6 +106,9 @@ public record Report(
     }
     line.append(" (").append(String.join(", ", counts));
     line.append(String.format(Locale.ROOT, "; %.1f s)", took.toMillis() / 1000.0));
+    if (!resultsWith(Outcome.NOT_APPLICABLE).isEmpty() && parameters.containsKey(CAPABILITIES)) {
+      line.append("; capabilities: ").append(parameters.get(CAPABILITIES));
+    }
     Remark.CAVEAT.textsIn(results).forEach(text -> line.append("; caveat: ").append(text));
     List<String> untried = untried();
     if (!untried.isEmpty()) {

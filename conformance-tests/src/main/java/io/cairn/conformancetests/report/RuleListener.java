@@ -127,12 +127,14 @@ final class RuleListener implements TestExecutionListener {
           tallies(test).forEach(tally -> tally.tests++);
         }
       }
-      case ABORTED ->
-          note(
-              test,
-              SKIPPED
-                  + path(test)
-                  + result.getThrowable().map(why -> ": " + why.getMessage()).orElse(""));
+      case ABORTED -> {
+        Optional<Throwable> thrown = result.getThrowable();
+        if (thrown.orElse(null) instanceof Remark.Abort abort) {
+          remarked(test, abort.remark, abort.text);
+        } else {
+          note(test, SKIPPED + path(test) + thrown.map(why -> ": " + why.getMessage()).orElse(""));
+        }
+      }
       case FAILED -> failed(test, result.getThrowable());
     }
   }

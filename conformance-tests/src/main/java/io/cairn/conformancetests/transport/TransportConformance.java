@@ -3,7 +3,6 @@ package io.cairn.conformancetests.transport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.ListenableFuture;
@@ -14,9 +13,7 @@ import io.cairn.apiprotos.etcdserverpb.PutResponse;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.conformancetests.protocol.RawMessages;
-import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
-import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.PutResult;
@@ -34,9 +31,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +44,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -60,19 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>A transport's tests extend this class and create transports; they override nothing else. The
  * suite listens on the loopback address only.
  */
-public abstract class TransportConformance {
-  @RegisterExtension
-  static final RuleExplainer EXPLAINER = new RuleExplainer(TransportRules.CATALOGUE);
-
-  /** The time to wait for expected events. */
-  static final Duration PATIENCE = Duration.ofSeconds(20);
-
-  private static final TransportOptions SMALL =
-      new TransportOptions(64 << 10, 0xffff_ffffL, 5_000, 7_200_000, 20_000);
-
-  private final Duration patience;
-  private final StubStore store;
-  private final List<Transport> made = new ArrayList<>();
+public abstract class TransportConformance extends TransportSuite {
   private final List<StoreClient> clients = new ArrayList<>();
 
   /** Called by the suites of transports. */
@@ -81,23 +63,16 @@ public abstract class TransportConformance {
   }
 
   TransportConformance(Duration patience) {
-    this.patience = patience;
-    this.store = new StubStore(patience);
+    super(patience);
   }
 
   /** Creates the transports to test. */
+  @Override
   protected abstract TransportFixture fixture();
 
   @AfterEach
-  final void stopAll() {
+  final void closeClients() {
     clients.forEach(StoreClient::close);
-    made.forEach(Transport::stop);
-  }
-
-  private Transport transport() {
-    Transport transport = fixture().transport();
-    made.add(transport);
-    return transport;
   }
 
   private StoreClient clientOf(InetSocketAddress address) {
@@ -109,22 +84,6 @@ public abstract class TransportConformance {
   /** A client of a transport that serves the store on one port. */
   private StoreClient served() throws IOException {
     return clientOf(start(transport(), TransportOptions.DEFAULT));
-  }
-
-  private InetSocketAddress start(Transport transport, TransportOptions options)
-      throws IOException {
-    return transport.start(store, List.of(anyPort()), options).getFirst();
-  }
-
-  private static InetSocketAddress anyPort() {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-  }
-
-  /** Binds the port of an address, which fails if it is in use, and releases it. */
-  private static void assertFree(InetSocketAddress address) {
-    assertThatCode(() -> new ServerSocket(address.getPort(), 1, address.getAddress()).close())
-        .as("binding %s", address)
-        .doesNotThrowAnyException();
   }
 
   private static PutRequest put(String key) {
@@ -315,29 +274,6 @@ public abstract class TransportConformance {
         assertThat(clientOf(address).kv().put(put("k")).getHeader().getRevision()).isEqualTo(9);
       }
     }
-
-    @Test
-    void ifOneCannotBeBoundNothingStaysBound() throws Exception {
-      try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        InetSocketAddress free = freeAddress();
-        InetSocketAddress occupied =
-            new InetSocketAddress(taken.getInetAddress(), taken.getLocalPort());
-        Transport transport = transport();
-
-        assertThatThrownBy(
-                () -> transport.start(store, List.of(free, occupied), TransportOptions.DEFAULT))
-            .isInstanceOf(IOException.class)
-            .hasMessageContaining(Integer.toString(taken.getLocalPort()));
-
-        assertFree(free);
-      }
-    }
-
-    private static InetSocketAddress freeAddress() throws IOException {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
-      }
-    }
   }
 
   @Nested
@@ -410,23 +346,6 @@ public abstract class TransportConformance {
       assertThat(stream.closed()).succeedsWithin(patience);
       assertFree(address);
     }
-
-    @Test
-    void stopIsHarmlessWhereThereIsNothingToStop() throws Exception {
-      Transport never = transport();
-      Transport twice = transport();
-      InetSocketAddress address = start(twice, TransportOptions.DEFAULT);
-
-      assertThatCode(
-              () -> {
-                never.drain(10);
-                never.stop();
-                twice.stop();
-                twice.stop();
-              })
-          .doesNotThrowAnyException();
-      assertFree(address);
-    }
   }
 
   @Nested
@@ -491,32 +410,6 @@ public abstract class TransportConformance {
     private static byte[] callPut(StoreClient client, byte[] message) {
       return ClientCalls.blockingUnaryCall(
           client.channel(), RawMessages.unary("etcdserverpb.KV/Put"), CallOptions.DEFAULT, message);
-    }
-  }
-
-  @Nested
-  @DisplayName("P1, P2 and P4 the descriptor is constant and valid")
-  class Descriptors {
-    @Test
-    @TestsRule(TransportRules.P1)
-    void theDescriptorIsAConstantOfThisSeam() {
-      PluginDescriptor descriptor = transport().descriptor();
-
-      assertThat(descriptor).isEqualTo(transport().descriptor());
-      assertThat(descriptor.kind()).isEqualTo(PluginDescriptor.Kind.TRANSPORT);
-      assertThat(descriptor.summary()).isNotBlank();
-    }
-
-    @Test
-    @TestsRule(TransportRules.P2)
-    void theVersionIsTheOneInUse() {
-      assertThat(transport().descriptor().spiVersion()).isEqualTo(PluginDescriptor.SPI_VERSION);
-    }
-
-    @Test
-    @TestsRule(TransportRules.P4)
-    void theNameCanStandInConfiguration() {
-      assertThat(transport().descriptor().name()).matches("[a-z0-9-]+");
     }
   }
 }

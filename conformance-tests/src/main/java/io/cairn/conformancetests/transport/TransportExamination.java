@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public final class TransportExamination {
   private final String subject;
   private final TransportFixture fixture;
-  private Duration patience = TransportConformance.PATIENCE;
+  private Duration patience = TransportSuite.PATIENCE;
   private Consumer<String> progress = line -> {};
 
   /** An examination of the fixture's transport, which the report calls {@code subject}. */
@@ -39,11 +39,16 @@ public final class TransportExamination {
 
   /** Runs the whole suite. */
   public Report run() {
-    return new Examination(TransportRules.CATALOGUE, subject)
-        .given(TransportFixture.class, fixture)
-        .given(Duration.class, patience)
-        .capabilities(fixture.transport().descriptor().capabilities())
-        .telling(progress)
-        .run(GivenTransportConformance.class);
+    Examination examination =
+        new Examination(TransportRules.CATALOGUE, subject)
+            .given(TransportFixture.class, fixture)
+            .given(Duration.class, patience)
+            .capabilities(fixture.transport().descriptor().capabilities())
+            .telling(progress);
+    return fixture instanceof ClientTransportFixture withClient
+        ? examination
+            .given(ClientTransportFixture.class, withClient)
+            .run(GivenClientTransportConformance.class)
+        : examination.run(GivenTransportConformance.class);
   }
 }

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cairn.conformancetests.report.Remark;
+import io.cairn.conformancetests.report.TestsRule;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.PutResult;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.cairn.spi.transport.Transport;
+import io.cairn.spi.transport.TransportOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The contract of {@code io.cairn.spi.transport} for a transport of any protocol, through the
+ * client of its fixture. Watches and credentials are not tested.
+ */
+public abstract class ClientTransportConformance extends TransportSuite {
+  private final List<ClientTransportFixture.Client> clients = new ArrayList<>();
+
+  /** Called by the suites of transports. */
+  protected ClientTransportConformance() {
+    this(PATIENCE);
+  }
+
+  ClientTransportConformance(Duration patience) {
+    super(patience);
+  }
+
+  @Override
+  protected abstract ClientTransportFixture fixture();
+
+  @AfterEach
+  final void closeClients() throws IOException {
+    for (ClientTransportFixture.Client client : clients) {
+      client.close();
+    }
+  }
+
+  @Test
+  @TestsRule(TransportRules.T1)
+  final void requestsReachTheStoreAndResultsTheClient() throws Exception {
+    ClientTransportFixture.Client client = connect(start(transport(), TransportOptions.DEFAULT));
+
+    assertThat(put(client, "v")).succeedsWithin(patience);
+    assertThat(inBackground(() -> client.get("k")))
+        .succeedsWithin(patience)
+        .isEqualTo(Optional.empty());
+    store.answerRanges(_ ->
+        StubStore.done(
+            new RangeResult(
+                StubStore.HEADER, List.of(StubStore.encoded("k", "stored")), false, 1)));
+    assertThat(inBackground(() -> client.get("k")))
+        .succeedsWithin(patience)
+        .isEqualTo(Optional.of("stored"));
+
+    assertThat(store.nextAsked().request())
+        .isInstanceOfSatisfying(
+            PutRequest.class,
+            put ->
+                assertThat(List.of(put.key(), put.value()))
+                    .containsExactly(Bytes.utf8("k"), Bytes.utf8("v")));
+    assertThat(store.nextAsked().request())
+        .isInstanceOfSatisfying(
+            RangeRequest.class,
+            range -> assertThat(range.range()).isEqualTo(KeyRange.single(Bytes.utf8("k"))));
+  }
+
+  @Test
+  @TestsRule(TransportRules.T1)
+  final void aRefusalOfTheStoreReachesTheClient(TestReporter reporter) throws Exception {
+    Remark.CAVEAT.publish(
+        reporter, "only puts and reads of one key were tested, by the fixture's client");
+    store.answerPuts(_ -> CompletableFuture.failedFuture(new StoreException(new Reason.NoSpace())));
+
+    assertFails(put(connect(start(transport(), TransportOptions.DEFAULT)), "v"));
+  }
+
+  @Test
+  @TestsRule(TransportRules.T2)
+  final void everyAddressIsServed() throws Exception {
+    List<InetSocketAddress> bound =
+        transport().start(store, List.of(anyPort(), anyPort()), TransportOptions.DEFAULT);
+
+    assertThat(bound).hasSize(2).doesNotHaveDuplicates();
+    for (InetSocketAddress address : bound) {
+      assertThat(put(connect(address), "v")).succeedsWithin(patience);
+    }
+  }
+
+  @Test
+  @TestsRule(TransportRules.T3)
+  final void drainWaitsForRunningCallsAndTakesNoNewOnes() throws Exception {
+    CompletableFuture<PutResult> response = new CompletableFuture<>();
+    store.answerPuts(_ -> response);
+    Transport transport = transport();
+    InetSocketAddress address = start(transport, TransportOptions.DEFAULT);
+    Future<?> call = put(connect(address), "v");
+    store.nextAsked();
+
+    Thread draining = Thread.ofPlatform().start(() -> transport.drain(10 * patience.toMillis()));
+    boolean returnedEarly = draining.join(Duration.ofMillis(200));
+    response.complete(new PutResult(StubStore.HEADER, null));
+
+    assertThat(returnedEarly).as("drain returns while a call is in flight").isFalse();
+    assertThat(call).succeedsWithin(patience);
+    assertThat(draining.join(patience)).as("drain returns").isTrue();
+    assertFails(
+        inBackground(() -> {
+          try (ClientTransportFixture.Client late = fixture().connect(address)) {
+            return late.get("k");
+          }
+        }));
+    assertThat(store.isUndisturbed()).isTrue();
+  }
+
+  @Test
+  @TestsRule(TransportRules.T3)
+  final void drainDoesNotWaitForeverAndStopEndsWhatIsLeft() throws Exception {
+    store.answerPuts(_ -> new CompletableFuture<>());
+    Transport transport = transport();
+    InetSocketAddress address = start(transport, TransportOptions.DEFAULT);
+    Future<?> call = put(connect(address), "v");
+    store.nextAsked();
+
+    boolean returned = Thread.ofPlatform().start(() -> transport.drain(100)).join(patience);
+    transport.stop();
+
+    assertThat(returned).as("drain returns").isTrue();
+    assertFails(call);
+    assertFree(address);
+  }
+
+  @TestsRule(TransportRules.T4)
+  @ParameterizedTest(name = "-Dcairn.seed={0}")
+  @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
+  final void malformedInputAffectsNoOtherClient(long seed) throws Exception {
+    InetSocketAddress address = start(transport(), TransportOptions.DEFAULT);
+    ClientTransportFixture.Client other = connect(address);
+    SplittableRandom random = new SplittableRandom(seed);
+
+    for (int i = 0; i < 20; i++) {
+      byte[] noise = new byte[1 + random.nextInt(20_000)];
+      random.nextBytes(noise);
+      try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+        try {
+          socket.getOutputStream().write(noise);
+        } catch (IOException e) {
+          // The transport may close this connection at the first malformed byte.
+        }
+        assertThat(put(other, "v")).succeedsWithin(patience);
+      }
+    }
+  }
+
+  @Test
+  @TestsRule(TransportRules.T4)
+  final void aRequestBeyondTheLimitNeverReachesTheStore() throws Exception {
+    InetSocketAddress address = start(transport(), SMALL);
+    int limit = SMALL.requestBytesMax() + TransportOptions.FRAMING_BYTES;
+
+    assertFails(put(connect(address), "x".repeat(limit + 1)));
+
+    assertThat(store.isUndisturbed()).isTrue();
+    assertThat(put(connect(address), "x".repeat(SMALL.requestBytesMax() / 2)))
+        .succeedsWithin(patience);
+  }
+
+  private ClientTransportFixture.Client connect(InetSocketAddress address) throws IOException {
+    ClientTransportFixture.Client client = fixture().connect(address);
+    clients.add(client);
+    return client;
+  }
+
+  private void assertFails(Future<?> call) {
+    assertThatThrownBy(
+            () -> call.get(patience.toMillis(), TimeUnit.MILLISECONDS), "the call must fail")
+        .isInstanceOf(ExecutionException.class);
+  }
+
+  private static Future<String> put(ClientTransportFixture.Client client, String value) {
+    return inBackground(() -> {
+      client.put("k", value);
+      return "acknowledged";
+    });
+  }
+
+  /** A call that never returns must fail its test, and not block the run. */
+  private static <R> Future<R> inBackground(Callable<R> call) {
+    FutureTask<R> task = new FutureTask<>(call);
+    Thread.ofPlatform().daemon().start(task);
+    return task;
+  }
+}

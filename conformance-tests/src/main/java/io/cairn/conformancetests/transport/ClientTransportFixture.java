@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.transport;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+
+/** A transport for another protocol than etcd's gRPC API, with a client that speaks it. */
+public interface ClientTransportFixture extends TransportFixture {
+  /**
+   * One connection. Keys and values consist of ASCII letters and digits. A call blocks until its
+   * response arrives, and throws if the response is an error or the connection ends. The kit makes
+   * one call at a time, but may close the client from another thread.
+   */
+  interface Client extends Closeable {
+    /** Sets a key, by one put of the store. */
+    void put(String key, String value) throws IOException;
+
+    /** Reads a key, by one range request of the store. */
+    Optional<String> get(String key) throws IOException;
+  }
+
+  /** Connects to an address that the transport serves. */
+  Client connect(InetSocketAddress address) throws IOException;
+}

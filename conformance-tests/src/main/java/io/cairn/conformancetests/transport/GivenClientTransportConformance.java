@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.transport;
+
+import io.cairn.conformancetests.report.Given;
+import java.time.Duration;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The suite on a transport that was passed to the examination. */
+@ExtendWith(Given.class)
+final class GivenClientTransportConformance extends ClientTransportConformance {
+  private final ClientTransportFixture fixture;
+
+  GivenClientTransportConformance(ClientTransportFixture fixture, Duration patience) {
+    super(patience);
+    this.fixture = fixture;
+  }
+
+  @Override
+  protected ClientTransportFixture fixture() {
+    return fixture;
+  }
+}
