@@ -105,7 +105,7 @@
     <junit.version>6.1.3</junit.version>
     <junit5.version>5.14.4</junit5.version>
     <junit5-platform.version>1.14.4</junit5-platform.version>
-    <lmdb.version>0.9.33-5</lmdb.version>
+    <lmdbjava.version>0.9.3</lmdbjava.version>
     <netty.version>4.2.15.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.65.0</opentelemetry.version>
@@ -362,8 +362,8 @@
       </dependency>
       <dependency>
         <groupId>org.lmdbjava</groupId>
-        <artifactId>native</artifactId>
-        <version>${lmdb.version}</version>
+        <artifactId>lmdbjava</artifactId>
+        <version>${lmdbjava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

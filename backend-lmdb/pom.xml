@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>org.lmdbjava</groupId>
-      <artifactId>native</artifactId>
+      <artifactId>lmdbjava</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>

@@ -167,6 +167,7 @@ final class Assemble {
             arm ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so",
             "libnetty_transport_native_epoll_" + (arm ? "aarch_64" : "x86_64") + ".so",
             "org/lmdbjava/native/" + (arm ? "aarch64" : "x86_64") + "-linux-gnu.so",
+            "jni/" + (arm ? "aarch64" : "x86_64") + "-Linux/libjffi-1.2.so",
             "org/sqlite/native/Linux/" + (arm ? "aarch64" : "x86_64") + "/libsqlitejdbc.so");
     for (Path jar : jars()) {
       boolean old = false;

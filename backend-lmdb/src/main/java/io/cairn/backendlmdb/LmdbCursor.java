@@ -5,6 +5,10 @@ import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import org.lmdbjava.GetOp;
+import org.lmdbjava.LmdbNativeException;
 
 /**
  * Iterates with a cursor of LMDB, which returns the address of each entry in the map.
@@ -24,32 +28,30 @@ final class LmdbCursor implements Cursor {
   }
 
   private final LmdbView view;
-  private final Exchange exchange;
-  private final long cursor;
+  private final org.lmdbjava.Cursor<MemorySegment> cursor;
   private final Table table;
-  private final Bytes from;
-  private final Bytes to;
+  private final MemorySegment from;
+  private final MemorySegment to;
   private final boolean reverse;
   private Position position;
 
   private byte[] chunk = new byte[FIRST_CHUNK_BYTES];
   private int used;
 
-  /** Takes over a pin of the view, the exchange and LMDB's cursor. */
+  /** Takes over a pin of the view and LMDB's cursor. */
   LmdbCursor(
       LmdbView view,
-      Exchange exchange,
-      long cursor,
+      org.lmdbjava.Cursor<MemorySegment> cursor,
       Table table,
       Bytes from,
       Bytes to,
       boolean reverse) {
     this.view = view;
-    this.exchange = exchange;
+
     this.cursor = cursor;
     this.table = table;
-    this.from = from.compact();
-    this.to = to.compact();
+    this.from = SegmentProxy.of(from.compact());
+    this.to = SegmentProxy.of(to.compact());
     this.reverse = reverse;
     boolean empty = !to.isEmpty() && from.compareTo(to) >= 0;
     position = empty ? Position.AFTER : Position.BEFORE;
@@ -58,78 +60,60 @@ final class LmdbCursor implements Cursor {
   @Override
   public boolean next() {
     view.requireOpen();
-    int result =
-        switch (position) {
-          case BEFORE -> reverse ? last() : first();
-          case ON_ENTRY -> move(reverse ? Lmdb.PREV : Lmdb.NEXT);
-          case AFTER, CLOSED -> Lmdb.NOTFOUND;
-        };
-    if (result == 0 && inRange()) {
-      position = Position.ON_ENTRY;
-      return true;
+    if (position == Position.AFTER || position == Position.CLOSED) {
+      return false;
     }
-    if (position != Position.CLOSED) {
-      position = Position.AFTER;
-    }
-    if (result != 0 && result != Lmdb.NOTFOUND) {
-      throw view.failure(result, table);
-    }
-    return false;
-  }
-
-  private int first() {
-    if (from.isEmpty()) {
-      return move(Lmdb.FIRST);
-    }
-    exchange.putKey(from);
-    return move(Lmdb.SET_RANGE);
-  }
-
-  /** The last entry below the end. */
-  private int last() {
-    if (!to.isEmpty()) {
-      exchange.putKey(to);
-      int result = move(Lmdb.SET_RANGE);
-      if (result == 0) {
-        return move(Lmdb.PREV);
+    boolean started = position == Position.ON_ENTRY;
+    position = Position.AFTER;
+    try {
+      if ((started ? step() : start()) && inRange()) {
+        position = Position.ON_ENTRY;
       }
-      if (result != Lmdb.NOTFOUND) {
-        return result;
-      }
+    } catch (LmdbNativeException e) {
+      throw view.failure(e, table);
     }
-    return move(Lmdb.LAST);
+    return position == Position.ON_ENTRY;
   }
 
-  private int move(int operation) {
-    return Lmdb.cursorGet(cursor, exchange.key(), exchange.value(), operation);
+  private boolean start() {
+    if (reverse) {
+      boolean hasSuccessor = to.byteSize() > 0 && cursor.get(to, GetOp.MDB_SET_RANGE);
+      return hasSuccessor ? cursor.prev() : cursor.last();
+    }
+    return from.byteSize() == 0 ? cursor.first() : cursor.get(from, GetOp.MDB_SET_RANGE);
+  }
+
+  private boolean step() {
+    return reverse ? cursor.prev() : cursor.next();
   }
 
   private boolean inRange() {
     if (reverse) {
-      return Lmdb.compare(exchange.keyAddress(), exchange.keyLength(), from) >= 0;
+      return SegmentProxy.compare(cursor.key(), from) >= 0;
     }
-    return to.isEmpty() || Lmdb.compare(exchange.keyAddress(), exchange.keyLength(), to) < 0;
+    return to.byteSize() == 0 || SegmentProxy.compare(cursor.key(), to) < 0;
   }
 
   @Override
   public Bytes key() {
     requireEntry();
-    return copy(exchange.keyAddress(), exchange.keyLength());
+    return copy(cursor.key());
   }
 
   @Override
   public Bytes value() {
     requireEntry();
-    return copy(exchange.valueAddress(), exchange.valueLength());
+    return copy(cursor.val());
   }
 
-  private Bytes copy(long address, int length) {
+  private Bytes copy(MemorySegment mapped) {
+    int length = (int) mapped.byteSize();
     if (length > chunk.length - used) {
       // The current chunk stays alive as long as slices of it are in use.
       chunk = new byte[Math.max(Math.min(CHUNK_BYTES_MAX, chunk.length * 4), length)];
       used = 0;
     }
-    Lmdb.copyOut(address, chunk, used, length);
+    MemorySegment.copy(mapped, ValueLayout.JAVA_BYTE, 0, chunk, used, length);
     Bytes copied = Bytes.of(chunk, used, length);
     used += length;
     return copied;
@@ -144,8 +128,7 @@ final class LmdbCursor implements Cursor {
   public void close() {
     if (position != Position.CLOSED) {
       position = Position.CLOSED;
-      Lmdb.cursorClose(cursor);
-      exchange.close();
+      cursor.close();
       view.unpin();
     }
   }

@@ -10,10 +10,14 @@ import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Txn;
 
 /**
  * An environment with a database per table.
@@ -29,9 +33,6 @@ final class LmdbEngine implements StorageEngine {
 
   /** Held by commit, barrier and close: close waits for them (S11). */
   private final ReentrantLock writing = new ReentrantLock();
-
-  /** Guarded by {@link #writing}. */
-  private final Exchange exchange = new Exchange();
 
   /**
    * The reason why all work is refused, or null. Written under {@link #writing}, read by any
@@ -65,23 +66,18 @@ final class LmdbEngine implements StorageEngine {
     try {
       requireUsable();
       boolean written = false;
-      long txn = 0;
-      try {
-        txn = environment.begin(exchange, 0);
-        LmdbWriter writer = new LmdbWriter(this, exchange, txn);
+      try (Txn<MemorySegment> txn = environment.begin()) {
+        LmdbWriter writer = new LmdbWriter(this, txn);
         for (Mutation mutation : mutations) {
           writer.apply(mutation);
         }
-        long complete = txn;
-        txn = 0;
-        LmdbFailures.check(Lmdb.txnCommit(complete), "commit", directory());
+        txn.commit();
         written = true;
+      } catch (LmdbNativeException e) {
+        throw LmdbFailures.of(e, "commit", directory());
       } finally {
         if (!written) {
           refusal = "an earlier commit failed; reopen the engine";
-        }
-        if (txn != 0) {
-          Lmdb.txnAbort(txn);
         }
       }
     } finally {
@@ -103,39 +99,11 @@ final class LmdbEngine implements StorageEngine {
   @Override
   public StorageSize size() {
     pin();
-    try (Exchange own = new Exchange()) {
-      long txn = environment.begin(own, Lmdb.RDONLY);
-      try {
-        long pageBytes = pageBytes(own, txn);
-        long pages = 2; // the two meta pages
-        for (int database = Lmdb.FREE_DATABASE; database <= Lmdb.MAIN_DATABASE; database++) {
-          pages += pages(own, txn, database);
-        }
-        for (int database : environment.databases().values()) {
-          pages += pages(own, txn, database);
-        }
-        long allocated = environment.allocatedBytes(own, pageBytes);
-        return new StorageSize(allocated, Math.min(allocated, pages * pageBytes));
-      } finally {
-        Lmdb.txnAbort(txn);
-      }
+    try {
+      return environment.size();
     } finally {
       unpin();
     }
-  }
-
-  private long pageBytes(Exchange own, long txn) {
-    LmdbFailures.check(
-        Lmdb.stat(txn, Lmdb.MAIN_DATABASE, own.report()), "determine the size", directory());
-    return Lmdb.getInt(own.report());
-  }
-
-  /** The number of pages of a database: branches, leaves and overflow pages. */
-  private long pages(Exchange own, long txn, int database) {
-    LmdbFailures.check(Lmdb.stat(txn, database, own.report()), "determine the size", directory());
-    return Lmdb.getLong(own.report() + 8)
-        + Lmdb.getLong(own.report() + 16)
-        + Lmdb.getLong(own.report() + 24);
   }
 
   /** Does nothing: the file keeps its size, and later commits reuse its free pages. */
@@ -152,7 +120,7 @@ final class LmdbEngine implements StorageEngine {
         return;
       }
       refusal = CLOSED;
-      exchange.close();
+
     } finally {
       writing.unlock();
     }
@@ -167,8 +135,8 @@ final class LmdbEngine implements StorageEngine {
     return environment.directory();
   }
 
-  int database(Table table) {
-    Integer database = environment.databases().get(table);
+  Dbi<MemorySegment> database(Table table) {
+    Dbi<MemorySegment> database = environment.databases().get(table);
     if (database == null) {
       throw new InvariantViolation("no table '" + table.name() + "' was named at the open");
     }

@@ -4,20 +4,28 @@ package io.cairn.backendlmdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.files.DirectoryLock;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.DbiFlags;
+import org.lmdbjava.Env;
+import org.lmdbjava.EnvFlags;
+import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Stat;
+import org.lmdbjava.Txn;
+import org.lmdbjava.TxnFlags;
 
 /**
  * An open data file with its tables.
@@ -46,6 +54,7 @@ final class LmdbEnvironment implements AutoCloseable {
   private static final int READERS_BYTES = (READERS_MAX + 2) * 64;
 
   private static final long MAP_BYTES_MIN = 64L << 20;
+  private static final int META_PAGES = 2;
   private static final int FILE_MODE = 0600;
 
   private final Path directory;
@@ -53,10 +62,10 @@ final class LmdbEnvironment implements AutoCloseable {
   /** LMDB lets several processes share a file, and breaks when one process opens it twice. */
   private final DirectoryLock lock;
 
-  private final long env;
-  private final Map<Table, Integer> databases = new LinkedHashMap<>();
+  private final Env<MemorySegment> env;
+  private final Map<Table, Dbi<MemorySegment>> databases = new LinkedHashMap<>();
 
-  private LmdbEnvironment(Path directory, DirectoryLock lock, long env) {
+  private LmdbEnvironment(Path directory, DirectoryLock lock, Env<MemorySegment> env) {
     this.directory = directory;
     this.lock = lock;
     this.env = env;
@@ -67,7 +76,7 @@ final class LmdbEnvironment implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.acquire(directory);
     LmdbEnvironment opened = null;
     boolean complete = false;
-    try (Exchange exchange = new Exchange()) {
+    try {
       Path data = directory.resolve(DATA);
       boolean created = lock.isCreated();
       if (created && !Files.exists(data)) {
@@ -75,20 +84,22 @@ final class LmdbEnvironment implements AutoCloseable {
             "'" + directory + "' has lost its file '" + DATA + "'; restore the directory");
       }
       if (!Files.exists(data)) {
-        create(exchange, directory, tables.size());
+        create(directory, tables.size());
       }
       makeReaders(directory);
       opened =
           new LmdbEnvironment(
-              directory, lock, openLargest(exchange, directory, 0, tables.size(), mapBytesWanted));
-      opened.checkLength(exchange, data);
-      opened.openTables(exchange, tables);
+              directory, lock, openLargest(directory, tables.size(), mapBytesWanted));
+      opened.checkLength(data);
+      opened.openTables(tables);
       if (!created) {
         lock.markCreated("LMDB");
       }
       complete = true;
       return opened;
     } catch (IOException e) {
+      throw LmdbFailures.of(e, "open the store", directory);
+    } catch (LmdbNativeException e) {
       throw LmdbFailures.of(e, "open the store", directory);
     } finally {
       if (!complete) {
@@ -106,12 +117,12 @@ final class LmdbEnvironment implements AutoCloseable {
    * file with the final name is never the result of an interrupted creation, and is never removed,
    * even if the mark of {@link DirectoryLock} has been lost.
    */
-  private static void create(Exchange exchange, Path directory, int tables) throws IOException {
+  private static void create(Path directory, int tables) throws IOException {
     Path creating = directory.resolve(CREATING);
     Files.deleteIfExists(creating);
     // The directory is locked, so LMDB does not need a lock file of its own.
-    int flags = Lmdb.NOSUBDIR | Lmdb.NOLOCK;
-    Lmdb.envClose(openLargest(exchange, creating, flags, tables, MAP_BYTES_MIN));
+    openLargest(creating, tables, MAP_BYTES_MIN, EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOLOCK)
+        .close();
     sync(creating, StandardOpenOption.WRITE);
     Files.move(creating, directory.resolve(DATA), StandardCopyOption.ATOMIC_MOVE);
     // LMDB syncs its file, but not the directory.
@@ -134,179 +145,95 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /** Opens {@code path}, which is a directory, or the file if {@code flags} has NOSUBDIR. */
-  private static long openLargest(
-      Exchange exchange, Path path, int flags, int tables, long mapBytesWanted) {
-    long mapBytes = mapBytesWanted;
-    while (true) {
-      LmdbFailures.check(Lmdb.envCreate(exchange.result()), "open the store", path);
-      long env = Lmdb.getLong(exchange.result());
-      int result = open(env, path, flags, tables, mapBytes);
-      if (result == 0) {
-        return env;
-      }
-      Lmdb.envClose(env);
-      if (result != LmdbFailures.NO_MEMORY || mapBytes / 2 < MAP_BYTES_MIN) {
-        throw LmdbFailures.of(result, "open the store", path);
-      }
-      mapBytes /= 2;
-    }
-  }
-
-  private static int open(long env, Path path, int flags, int tables, long mapBytes) {
-    int result = Lmdb.envSetMapBytes(env, mapBytes);
-    if (result == 0) {
-      result = Lmdb.envSetDatabasesMax(env, tables);
-    }
-    if (result == 0) {
-      result = Lmdb.envSetReadersMax(env, READERS_MAX);
-    }
-    if (result == 0) {
-      // Transactions belong to views, not to threads. Read-ahead would fill the memory with unused
-      // neighbours as soon as the file is larger than the memory.
-      int allFlags = flags | Lmdb.NOTLS | Lmdb.NORDAHEAD;
-      long text = Lmdb.allocate(path.toString().getBytes(UTF_8).length + 1L);
+  private static Env<MemorySegment> openLargest(
+      Path path, int tables, long mapBytesWanted, EnvFlags... flags) {
+    List<EnvFlags> all = new ArrayList<>(List.of(flags));
+    // Transactions belong to views, not to threads. Read-ahead would fill the memory with unused
+    // neighbours as soon as the file is larger than the memory.
+    all.addAll(List.of(EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD));
+    for (long mapBytes = mapBytesWanted; ; mapBytes /= 2) {
       try {
-        Lmdb.putText(text, path.toString());
-        result = Lmdb.envOpen(env, text, allFlags, FILE_MODE);
-      } finally {
-        Lmdb.free(text);
+        return Env.create(SegmentProxy.INSTANCE)
+            .setMapSize(mapBytes)
+            .setMaxDbs(tables)
+            .setMaxReaders(READERS_MAX)
+            .open(path.toFile(), FILE_MODE, all.toArray(EnvFlags[]::new));
+      } catch (LmdbNativeException e) {
+        if (e.getResultCode() != LmdbFailures.NO_MEMORY || mapBytes / 2 < MAP_BYTES_MIN) {
+          throw e;
+        }
       }
     }
-    return result;
   }
 
   /**
-   * Throws if pages in use lie behind the end of the file, because reading one would end the
+   * Throws if pages in use lie beyond the end of the file, because reading one would crash the
    * process. Free pages may be missing: pages that a commit allocated and freed again were never
    * written.
    */
-  private void checkLength(Exchange exchange, Path data) throws IOException {
-    long pageBytes = pageBytes(exchange);
-    long needed = allocatedBytes(exchange, pageBytes);
+  private void checkLength(Path data) throws IOException {
+    int pageBytes = env.stat().pageSize;
+    long needed = allocatedPages() * pageBytes;
     long there = Files.size(data);
     if (there >= needed) {
       return;
     }
-    boolean complete = false;
-    try (RandomAccessFile file = new RandomAccessFile(data.toFile(), "rw")) {
-      // LMDB detects zeros as damage, in case the list of free pages is among the missing ones.
-      file.setLength(needed);
-      try {
-        complete = areFree(exchange, there / pageBytes, needed / pageBytes);
-      } finally {
-        if (!complete) {
-          file.setLength(there);
-        }
-      }
-    }
-    if (!complete) {
+    if (!FreePages.include(data, pageBytes, there / pageBytes, needed / pageBytes)) {
       throw new StorageException.Damaged(
           "'%s' has %d bytes of %d; restore the member from a backup or from the other members"
               .formatted(data, there, needed));
     }
   }
 
-  /** Whether all pages from {@code from} (inclusive) to {@code to} (exclusive) are free. */
-  private boolean areFree(Exchange exchange, long from, long to) {
-    long[] found = new long[1];
-    walk(
-        exchange,
-        Lmdb.FREE_DATABASE,
-        () -> {
-          // A list of page numbers after their count.
-          long list = exchange.valueAddress();
-          for (long i = Lmdb.getLong(list); i > 0; i--) {
-            long page = Lmdb.getLong(list + i * Long.BYTES);
-            found[0] += page >= from && page < to ? 1 : 0;
-          }
-        });
-    return found[0] == to - from;
+  private long allocatedPages() {
+    return env.info().lastPageNumber + 1;
   }
 
-  private long pageBytes(Exchange exchange) {
-    long txn = begin(exchange, Lmdb.RDONLY);
-    try {
-      LmdbFailures.check(Lmdb.stat(txn, Lmdb.MAIN_DATABASE, exchange.report()), "read", directory);
-      return Lmdb.getInt(exchange.report());
-    } finally {
-      Lmdb.txnAbort(txn);
-    }
-  }
-
-  /** The size of the file, from the number of its pages. */
-  long allocatedBytes(Exchange exchange, long pageBytes) {
-    LmdbFailures.check(Lmdb.envInfo(env, exchange.report()), "determine the size", directory);
-    return (Lmdb.getLong(exchange.report() + Lmdb.INFO_LAST_PAGE) + 1) * pageBytes;
-  }
-
-  private void openTables(Exchange exchange, List<Table> tables) {
-    Set<String> stored = storedTables(exchange);
-    for (String name : stored) {
+  private void openTables(List<Table> tables) {
+    for (byte[] stored : env.getDbiNames()) {
+      String name = new String(stored, UTF_8);
       if (tables.stream().noneMatch(table -> table.name().equals(name))) {
         throw new StorageException.Damaged(
             "'" + directory + "' has the table '" + name + "', which this version does not know");
       }
     }
-    long txn = begin(exchange, 0);
-    boolean committed = false;
-    try {
+    try (Txn<MemorySegment> txn = env.txnWrite()) {
       for (Table table : tables) {
-        long name = exchange.putText(table.name());
-        int result = Lmdb.dbiOpen(txn, name, Lmdb.CREATE, exchange.result());
-        LmdbFailures.check(result, "open the table '" + table.name() + "'", directory);
-        databases.put(table, Lmdb.getInt(exchange.result()));
+        // lmdbjava passes the name to C as it is, without a terminator.
+        byte[] name = (table.name() + '\0').getBytes(UTF_8);
+        databases.put(table, env.openDbi(txn, name, null, false, DbiFlags.MDB_CREATE));
       }
-      committed = true;
-      LmdbFailures.check(Lmdb.txnCommit(txn), "create the tables", directory);
-    } finally {
-      if (!committed) {
-        Lmdb.txnAbort(txn);
-      }
+      txn.commit();
     }
   }
 
-  private Set<String> storedTables(Exchange exchange) {
-    Set<String> names = new LinkedHashSet<>();
-    walk(
-        exchange,
-        Lmdb.MAIN_DATABASE,
-        () -> {
-          byte[] name = new byte[exchange.keyLength()];
-          Lmdb.copyOut(exchange.keyAddress(), name, 0, name.length);
-          names.add(new String(name, UTF_8));
-        });
-    return names;
+  /** The pages that hold the list of free pages count as free. */
+  StorageSize size() {
+    try (Txn<MemorySegment> txn = env.txnRead()) {
+      Stat catalogue = env.stat();
+      long pages = META_PAGES + pages(catalogue);
+      for (Dbi<MemorySegment> database : databases.values()) {
+        pages += pages(database.stat(txn));
+      }
+      long allocated = allocatedPages();
+      return new StorageSize(
+          allocated * catalogue.pageSize, Math.min(allocated, pages) * catalogue.pageSize);
+    } catch (LmdbNativeException e) {
+      throw LmdbFailures.of(e, "determine the size", directory);
+    }
   }
 
-  /** Passes every entry of one of LMDB's internal databases through the exchange. */
-  private void walk(Exchange exchange, int database, Runnable onEntry) {
-    long txn = begin(exchange, Lmdb.RDONLY);
+  private static long pages(Stat database) {
+    return database.branchPages + database.leafPages + database.overflowPages;
+  }
+
+  /** Begins a transaction. */
+  Txn<MemorySegment> begin(TxnFlags... flags) {
     try {
-      LmdbFailures.check(
-          Lmdb.cursorOpen(txn, database, exchange.result()), "read the store", directory);
-      long cursor = Lmdb.getLong(exchange.result());
-      try {
-        int result = Lmdb.cursorGet(cursor, exchange.key(), exchange.value(), Lmdb.FIRST);
-        while (result == 0) {
-          onEntry.run();
-          result = Lmdb.cursorGet(cursor, exchange.key(), exchange.value(), Lmdb.NEXT);
-        }
-        if (result != Lmdb.NOTFOUND) {
-          throw LmdbFailures.of(result, "read the store", directory);
-        }
-      } finally {
-        Lmdb.cursorClose(cursor);
-      }
-    } finally {
-      Lmdb.txnAbort(txn);
+      return env.txn(null, flags);
+    } catch (LmdbNativeException e) {
+      throw LmdbFailures.of(e, "begin a transaction", directory);
     }
-  }
-
-  /** Begins a transaction and returns its handle. */
-  long begin(Exchange exchange, int flags) {
-    LmdbFailures.check(
-        Lmdb.txnBegin(env, flags, exchange.result()), "begin a transaction", directory);
-    return Lmdb.getLong(exchange.result());
   }
 
   Path directory() {
@@ -314,22 +241,19 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /** LMDB's database handles, by table. */
-  Map<Table, Integer> databases() {
+  Map<Table, Dbi<MemorySegment>> databases() {
     return databases;
   }
 
   /** The largest size of the file in this process. */
   long mapBytes() {
-    try (Exchange exchange = new Exchange()) {
-      LmdbFailures.check(Lmdb.envInfo(env, exchange.report()), "determine the size", directory);
-      return Lmdb.getLong(exchange.report() + Lmdb.INFO_MAP_BYTES);
-    }
+    return env.info().mapSize;
   }
 
   /** Closes everything; there must be no open transaction. */
   @Override
   public void close() {
-    Lmdb.envClose(env);
+    env.close();
     lock.close();
   }
 }

@@ -5,6 +5,7 @@ import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.lmdbjava.LmdbNativeException;
 
 /**
  * Translates LMDB's error codes for operators. Positive codes are those of the operating system.
@@ -31,27 +32,9 @@ final class LmdbFailures {
 
   private LmdbFailures() {}
 
-  /**
-   * The cause of an exception: a call through the foreign function interface returns only a code.
-   */
-  static final class Code extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    Code(int result, String text) {
-      super(result + " (" + text + ")", null, false, false);
-    }
-  }
-
-  /** Throws unless {@code result} is success. */
-  static void check(int result, String what, Path directory) {
-    if (result != 0) {
-      throw of(result, what, directory);
-    }
-  }
-
   /** The failure of {@code what} on the engine in {@code directory}. */
-  static StorageException of(int result, String what, Path directory) {
-    return of(result, Lmdb.text(result), what, directory);
+  static StorageException of(LmdbNativeException cause, String what, Path directory) {
+    return of(cause.getResultCode(), cause, what, directory);
   }
 
   /**
@@ -78,8 +61,8 @@ final class LmdbFailures {
     }
   }
 
-  static StorageException of(int result, String text, String what, Path directory) {
-    Code cause = new Code(result, text);
+  static StorageException of(int result, Exception cause, String what, Path directory) {
+    String text = String.valueOf(cause.getMessage()).replace("Platform constant error code: ", "");
     String message =
         "cannot " + what + " in '" + directory.resolve(LmdbEnvironment.DATA) + "': " + text;
     return switch (meaning(result, usableBytes(directory))) {

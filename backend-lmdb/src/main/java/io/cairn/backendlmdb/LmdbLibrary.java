@@ -2,58 +2,95 @@
 package io.cairn.backendlmdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.files.NativeLibrary;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.SymbolLookup;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Properties;
+import org.lmdbjava.Meta;
+import org.lmdbjava.TargetName;
 
 /**
- * The native library: loaded from {@code java.library.path} if it is there under the name that it
- * has in its jar, otherwise unpacked once into a directory of the member.
+ * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls it. Each is taken
+ * from {@code java.library.path} if it is there under the name that it has in its jar. Otherwise it
+ * is unpacked once into a directory of the member. By themselves, lmdbjava and jffi would unpack
+ * them into the temporary directory at every start.
  */
 final class LmdbLibrary {
   private static final String PACKED = "org/lmdbjava/native/";
+  private static final String JFFI_PATH = "jffi.boot.library.path";
 
-  private static @Nullable SymbolLookup symbols;
+  private static boolean loaded;
 
   private LmdbLibrary() {}
 
-  /** Loads the library unless that has been done. */
-  @SuppressWarnings("restricted") // loading a library is what this class is for
+  /** Loads the libraries unless that has been done. */
   static synchronized void load(Path nativeDirectory) {
-    if (symbols != null) {
+    if (loaded) {
       return;
     }
     try {
       Optional<Path> installed = NativeLibrary.findInstalled(name());
-      Path library = installed.isPresent() ? installed.get() : unpacked(nativeDirectory);
-      symbols = SymbolLookup.libraryLookup(library, Arena.global());
-    } catch (IOException | IllegalArgumentException e) {
+      initialize(
+          installed.isPresent() ? installed.get() : unpacked(nativeDirectory),
+          jffi(nativeDirectory));
+      loaded = true;
+    } catch (IOException | LinkageError e) {
       throw new StorageException.Failed(
-          "cannot load LMDB's native library, unpacked in '"
-              + nativeDirectory
-              + "': "
-              + e.getMessage(),
-          e);
+          "cannot load LMDB's native library, unpacked in '" + nativeDirectory + "': " + e, e);
     }
   }
 
-  /** The symbols of the loaded library. */
-  static synchronized SymbolLookup symbols() {
-    SymbolLookup loaded = symbols;
-    if (loaded == null) {
-      throw new InvariantViolation("LMDB is used before its library is loaded");
+  /** jffi cannot open a library by a path with characters outside ASCII, so it gets a link then. */
+  private static void initialize(Path lmdb, Path jffi) throws IOException {
+    if (US_ASCII.newEncoder().canEncode(lmdb.toString())) {
+      initializeFrom(lmdb, jffi);
+      return;
     }
-    return loaded;
+    Path directory = Files.createTempDirectory("cairn-lmdb-");
+    Path link = directory.resolve(name());
+    try {
+      initializeFrom(Files.createSymbolicLink(link, lmdb), jffi);
+    } finally {
+      Files.deleteIfExists(link);
+      Files.delete(directory);
+    }
+  }
+
+  /** The libraries read the properties once. An application's own settings take precedence. */
+  private static void initializeFrom(Path lmdb, Path jffi) {
+    Properties system = System.getProperties();
+    String lmdbPath = lmdb.toString();
+    String jffiPath = String.valueOf(jffi.getParent());
+    system.putIfAbsent(TargetName.LMDB_NATIVE_LIB_PROP, lmdbPath);
+    system.putIfAbsent(JFFI_PATH, jffiPath);
+    try {
+      var _ = Meta.version();
+    } finally {
+      system.remove(TargetName.LMDB_NATIVE_LIB_PROP, lmdbPath);
+      system.remove(JFFI_PATH, jffiPath);
+    }
+  }
+
+  private static Path jffi(Path nativeDirectory) throws IOException {
+    boolean mac = name().contains("macos");
+    String name = mac ? "libjffi-1.2.jnilib" : "libjffi-1.2.so";
+    Optional<Path> installed = NativeLibrary.findInstalled(name);
+    if (installed.isPresent()) {
+      return installed.get();
+    }
+    String platform = mac ? "Darwin" : name().substring(0, name().indexOf('-')) + "-Linux";
+    URL packed = LmdbLibrary.class.getClassLoader().getResource("jni/" + platform + "/" + name);
+    if (packed == null) {
+      throw new IOException("the class path has no library '" + name + "' for " + platform);
+    }
+    return NativeLibrary.unpacked(packed, nativeDirectory, "jffi", name);
   }
 
   /** The library's file, which is there when this returns. */

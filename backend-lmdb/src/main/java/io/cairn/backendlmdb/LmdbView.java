@@ -7,7 +7,13 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.List;
+import org.lmdbjava.GetOp;
+import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Txn;
+import org.lmdbjava.TxnFlags;
 
 /**
  * A read transaction, which prevents the reuse of its state's pages.
@@ -17,7 +23,7 @@ import java.util.List;
  */
 final class LmdbView implements StorageView {
   private final LmdbEngine engine;
-  private final long txn;
+  private final Txn<MemorySegment> txn;
   private final Pins pins = new Pins(this::free);
 
   /** Held while a cursor is opened; taken alone. */
@@ -26,34 +32,23 @@ final class LmdbView implements StorageView {
   /** Takes over a pin of the engine. */
   LmdbView(LmdbEngine engine) {
     this.engine = engine;
-    try (Exchange exchange = new Exchange()) {
-      txn = engine.environment().begin(exchange, Lmdb.RDONLY);
-    }
+    txn = engine.environment().begin(TxnFlags.MDB_RDONLY_TXN);
   }
 
   @Override
   public void get(Table table, List<Bytes> keys, Found found) {
     pin();
-    try (Exchange exchange = new Exchange()) {
-      long cursor = openCursor(exchange, table);
-      try {
-        int position = 0;
-        for (Bytes key : keys) {
-          exchange.putKey(key);
-          // LMDB searches the cursor's current page first, which is fast for ascending keys.
-          int result = Lmdb.cursorGet(cursor, exchange.key(), exchange.value(), Lmdb.SET);
-          if (result == 0) {
-            byte[] value = new byte[exchange.valueLength()];
-            Lmdb.copyOut(exchange.valueAddress(), value, 0, value.length);
-            found.value(position, Bytes.of(value));
-          } else if (result != Lmdb.NOTFOUND) {
-            throw failure(result, table);
-          }
-          position++;
+    try (var cursor = openCursor(table)) {
+      int position = 0;
+      for (Bytes key : keys) {
+        // LMDB searches the cursor's current page first, which is fast for ascending keys.
+        if (cursor.get(SegmentProxy.of(key), GetOp.MDB_SET)) {
+          found.value(position, Bytes.of(cursor.val().toArray(ValueLayout.JAVA_BYTE)));
         }
-      } finally {
-        Lmdb.cursorClose(cursor);
+        position++;
       }
+    } catch (LmdbNativeException e) {
+      throw failure(e, table);
     } finally {
       unpin();
     }
@@ -71,30 +66,26 @@ final class LmdbView implements StorageView {
 
   private Cursor cursor(Table table, Bytes from, Bytes to, boolean reverse) {
     pin();
-    Exchange exchange = new Exchange();
     try {
-      long cursor = openCursor(exchange, table);
-      return new LmdbCursor(this, exchange, cursor, table, from, to, reverse);
+      return new LmdbCursor(this, openCursor(table), table, from, to, reverse);
     } catch (RuntimeException | Error e) {
-      exchange.close();
       unpin();
       throw e;
     }
   }
 
-  private long openCursor(Exchange exchange, Table table) {
-    int result;
+  private org.lmdbjava.Cursor<MemorySegment> openCursor(Table table) {
     synchronized (opening) {
-      result = Lmdb.cursorOpen(txn, engine.database(table), exchange.result());
+      try {
+        return engine.database(table).openCursor(txn);
+      } catch (LmdbNativeException e) {
+        throw failure(e, table);
+      }
     }
-    if (result != 0) {
-      throw failure(result, table);
-    }
-    return Lmdb.getLong(exchange.result());
   }
 
-  StorageException failure(int result, Table table) {
-    return LmdbFailures.of(result, "read table '" + table.name() + "'", engine.directory());
+  StorageException failure(LmdbNativeException cause, Table table) {
+    return LmdbFailures.of(cause, "read table '" + table.name() + "'", engine.directory());
   }
 
   @Override
@@ -120,7 +111,7 @@ final class LmdbView implements StorageView {
 
   /** Runs once, when the view is closed and nothing reads from it. */
   private void free() {
-    Lmdb.txnAbort(txn);
+    txn.close();
     engine.unpin();
   }
 }

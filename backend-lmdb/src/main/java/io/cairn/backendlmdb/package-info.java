@@ -8,10 +8,9 @@
  * is the state after some commit. The modes of LMDB that sync less (NOSYNC, NOMETASYNC, MAPASYNC,
  * WRITEMAP) give that up and must never be used here.
  *
- * <p>The library is called through Java's foreign function interface: {@link
- * io.cairn.backendlmdb.Lmdb} has the dozen functions that are needed and is the only class that
- * knows how they are called. What they return are numbers and addresses; nothing checks an address,
- * so native objects are freed after their last use, not when they are closed: see {@link
+ * <p>The library is called through lmdbjava. {@link io.cairn.backendlmdb.SegmentProxy} presents
+ * keys and values as segments of the map, which are valid only while their transaction is open. So
+ * native objects are freed after their last use, not when they are closed: see {@link
  * io.cairn.spi.storage.Pins}.
  *
  * <p>The package knows nothing of what is stored. Start reading at {@link

@@ -9,12 +9,15 @@ import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.Table.KeyOrder;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,6 +132,29 @@ final class LmdbEngineTest {
       assertThat(count(view)).isEqualTo(RECORDS);
     }
     assertThat(shorter).as("otherwise this shows nothing").isPositive();
+  }
+
+  /** After many deletions the list of free pages has branches and overflow pages. */
+  @Test
+  void freePagesAreFoundInALargeList() throws IOException {
+    Path directory = stored();
+    StorageSize size;
+    try (StorageEngine engine = open(directory);
+        var _ = engine.view()) {
+      engine.commit(List.of(new Mutation.Put(TABLE, key(RECORDS), noise(1, 8 << 20))));
+      for (int i = 0; i < 150; i++) {
+        engine.commit(List.of(new Mutation.Delete(TABLE, key(RECORDS - i))));
+      }
+      size = engine.size();
+    }
+    Path data = directory.resolve("data.mdb");
+    int pageBytes =
+        ByteBuffer.wrap(Files.readAllBytes(data)).order(ByteOrder.LITTLE_ENDIAN).getInt(40);
+    long middleOfTheValue = (4L << 20) / pageBytes;
+
+    assertThat(FreePages.include(data, pageBytes, middleOfTheValue, middleOfTheValue + 100))
+        .isTrue();
+    assertThat(FreePages.include(data, pageBytes, 2, size.allocatedBytes() / pageBytes)).isFalse();
   }
 
   @Test
@@ -285,22 +311,23 @@ final class LmdbEngineTest {
   @Test
   void failuresMapToExceptionKinds() {
     Path directory = Path.of("somewhere");
+    Exception cause = new Exception("Platform constant error code: No space left on device");
 
-    assertThat(LmdbFailures.of(28, "commit", directory))
+    assertThat(LmdbFailures.of(28, cause, "commit", directory))
         .isInstanceOf(StorageException.Full.class)
         .hasMessage(
             "cannot commit in 'somewhere/data.mdb': No space left on device;"
                 + " free space on its file system, then restart");
-    assertThat(LmdbFailures.of(-30792, "commit", directory))
+    assertThat(LmdbFailures.of(-30792, cause, "commit", directory))
         .isInstanceOf(StorageException.Full.class)
-        .hasMessageContaining("MDB_MAP_FULL");
+        .hasMessageContaining("ulimit -v");
     for (int damage : new int[] {-30797, -30796, -30793, -30794}) {
-      assertThat(LmdbFailures.of(damage, "read", directory))
+      assertThat(LmdbFailures.of(damage, cause, "read", directory))
           .isInstanceOf(StorageException.Damaged.class)
           .hasMessageContaining("data.mdb");
     }
     for (int other : new int[] {5, 13, -30795, -30790, -30788}) {
-      assertThat(LmdbFailures.of(other, "read", directory))
+      assertThat(LmdbFailures.of(other, cause, "read", directory))
           .isInstanceOf(StorageException.Failed.class);
     }
   }

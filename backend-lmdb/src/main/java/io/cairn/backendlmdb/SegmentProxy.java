@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.backendlmdb;
+
+import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.store.Bytes;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Comparator;
+import jnr.ffi.Pointer;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.BufferProxy;
+
+/**
+ * Passes keys and values between lmdbjava and the backend as memory segments.
+ *
+ * <p>The proxies of lmdbjava either need packages of the JDK opened, or allocate native memory for
+ * every key and copy every value that a cursor passes. A segment that this proxy returns points
+ * into LMDB's map, and is valid only while its transaction is open.
+ */
+final class SegmentProxy extends BufferProxy<MemorySegment> {
+  static final SegmentProxy INSTANCE = new SegmentProxy();
+
+  private static final int KEY_BYTES_MAX = 511;
+
+  @SuppressWarnings("restricted") // LMDB returns plain addresses.
+  private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+
+  /** LMDB reads a key only during the call, so one native copy per thread is enough. */
+  private static final ThreadLocal<MemorySegment> KEY =
+      ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(KEY_BYTES_MAX));
+
+  private SegmentProxy() {}
+
+  /** The same bytes as a segment, without a copy. */
+  static MemorySegment of(Bytes bytes) {
+    return MemorySegment.ofArray(bytes.array()).asSlice(bytes.offset(), bytes.length());
+  }
+
+  /** Compares as keys are ordered: by unsigned bytes, a prefix first. */
+  static int compare(MemorySegment one, MemorySegment other) {
+    long at = one.mismatch(other);
+    if (at < 0 || at == one.byteSize() || at == other.byteSize()) {
+      return Long.compare(one.byteSize(), other.byteSize());
+    }
+    return Byte.compareUnsigned(
+        one.get(ValueLayout.JAVA_BYTE, at), other.get(ValueLayout.JAVA_BYTE, at));
+  }
+
+  /** Passes a key. Values never come this way: they are copied into reserved space. */
+  @Override
+  protected @Nullable Pointer in(MemorySegment key, Pointer struct) {
+    InvariantViolation.check(
+        key.byteSize() > 0 && key.byteSize() <= KEY_BYTES_MAX, "LMDB supports the key's length");
+    struct.putLong(STRUCT_FIELD_OFFSET_SIZE, key.byteSize());
+    struct.putLong(STRUCT_FIELD_OFFSET_DATA, KEY.get().copyFrom(key).address());
+    return null;
+  }
+
+  /** Passes the size of the space to reserve. */
+  @Override
+  protected @Nullable Pointer in(MemorySegment unused, int size, Pointer struct) {
+    struct.putLong(STRUCT_FIELD_OFFSET_SIZE, size);
+    return null;
+  }
+
+  @Override
+  protected MemorySegment out(MemorySegment unused, Pointer struct) {
+    return MEMORY.asSlice(
+        struct.getLong(STRUCT_FIELD_OFFSET_DATA), struct.getLong(STRUCT_FIELD_OFFSET_SIZE));
+  }
+
+  @Override
+  protected MemorySegment allocate() {
+    return MemorySegment.NULL;
+  }
+
+  /** Segments of this proxy own no memory. */
+  @Override
+  protected void deallocate(MemorySegment segment) {}
+
+  @Override
+  protected byte[] getBytes(MemorySegment segment) {
+    return segment.toArray(ValueLayout.JAVA_BYTE);
+  }
+
+  /** LMDB itself orders keys as unsigned bytes, whatever the flags of a database are. */
+  @Override
+  protected Comparator<MemorySegment> getSignedComparator() {
+    return SegmentProxy::compare;
+  }
+
+  @Override
+  protected Comparator<MemorySegment> getUnsignedComparator() {
+    return SegmentProxy::compare;
+  }
+}
