@@ -8,7 +8,6 @@ import io.cairn.conformancetests.consensus.ConsensusFixture;
 import io.cairn.conformancetests.consensus.Surroundings;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
-import io.cairn.consensusraft.runtime.RaftConsensus;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import java.util.List;
@@ -36,15 +35,7 @@ final class SingleMemberKitTest {
     @Override
     public Consensus member(ConsensusOptions options, Surroundings around) {
       assertThat(options.bootstrap()).hasSizeLessThan(2);
-      return new RaftConsensus(
-          options,
-          around.disk(),
-          around.scheduler(),
-          around.time(),
-          around.rng(),
-          around.events(),
-          around.exit(),
-          around.network());
+      return new RaftFixture().member(options, around);
     }
 
     @Override
