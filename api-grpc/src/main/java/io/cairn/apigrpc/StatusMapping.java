@@ -129,6 +129,13 @@ final class StatusMapping {
           Status.INVALID_ARGUMENT.withDescription("etcdserver: revision of auth store is old");
       case Reason.TokensNotSignedHere _ ->
           Status.UNKNOWN.withDescription("auth: token signing attempted with verify-only key");
+      case Reason.AuthStoreFull _ ->
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "cairn: users, roles and permissions have reached their memory limit; delete some, "
+                  + "or raise --memory-budget on every member");
+      case Reason.AuthRecordTooLarge _ ->
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "cairn: a user or role is limited to 8 MiB; spread the grants over several roles");
       case Reason.AuthNotKnownToAll _ ->
           Status.FAILED_PRECONDITION.withDescription(
               "cairn: users and roles need a release that knows them on every member; start or"

@@ -185,6 +185,15 @@ final class StatusMappingTest {
               "cairn: users and roles need a release that knows them on every member; start or"
                   + " upgrade all members first"),
           new Row(
+              new Reason.AuthStoreFull(),
+              Code.RESOURCE_EXHAUSTED,
+              "cairn: users, roles and permissions have reached their memory limit; delete some, "
+                  + "or raise --memory-budget on every member"),
+          new Row(
+              new Reason.AuthRecordTooLarge(),
+              Code.RESOURCE_EXHAUSTED,
+              "cairn: a user or role is limited to 8 MiB; spread the grants over several roles"),
+          new Row(
               new Reason.AuthRevisionOld(),
               Code.INVALID_ARGUMENT,
               "etcdserver: revision of auth store is old"),

@@ -38,13 +38,13 @@ final class Admission {
     long growth = growth(state, command);
     if (growth > 0) {
       if (state.bytes() + reservedBytes + growth > bytesMax) {
-        throw new StoreException(new Reason.NoSpace());
+        throw new StoreException(new Reason.AuthStoreFull());
       }
       // Each byte of a row is charged twice, and the commands in flight may extend the same row.
       if (rowBytes(state, command) + (reservedBytes + growth) / 2 > ROW_BYTES_MAX) {
         throw new StoreException(
             rowBytes(state, command) + growth / 2 > ROW_BYTES_MAX
-                ? new Reason.RequestTooLarge()
+                ? new Reason.AuthRecordTooLarge()
                 : new Reason.TooManyRequests());
       }
     }

@@ -58,7 +58,7 @@ final class AdmissionTest {
     run(access, new AuthRequest.UserAdd("a".repeat(1500), "hash", false));
 
     assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> run(access, growth.apply(i))))
-        .hasMessageContaining("NoSpace");
+        .hasMessageContaining("AuthStoreFull");
 
     run(access, grant("key", Permission.Kind.READ));
     run(access, new AuthRequest.UserChangePassword("a".repeat(1500), "another hash"));
@@ -72,7 +72,7 @@ final class AdmissionTest {
     Runnable release = access.admit(new AuthRequest.UserAdd("a".repeat(300), "", true));
     AuthRequest second = new AuthRequest.UserAdd("b".repeat(300), "", true);
 
-    assertThatThrownBy(() -> access.admit(second)).hasMessageContaining("NoSpace");
+    assertThatThrownBy(() -> access.admit(second)).hasMessageContaining("AuthStoreFull");
     release.run();
     run(access, second);
   }
@@ -91,7 +91,7 @@ final class AdmissionTest {
 
     assertThat(small.view().listRoles()).hasSize(101);
     assertThatThrownBy(() -> small.admit(new AuthRequest.UserGrantRole("root", "role 1")))
-        .hasMessageContaining("NoSpace");
+        .hasMessageContaining("AuthStoreFull");
   }
 
   @Test
@@ -118,7 +118,7 @@ final class AdmissionTest {
     run(access, grant(key + 2, Permission.Kind.READ));
 
     assertThatThrownBy(() -> access.admit(grant(key + 3, Permission.Kind.READ)))
-        .hasMessageContaining("RequestTooLarge");
+        .hasMessageContaining("AuthRecordTooLarge");
   }
 
   @Test

@@ -75,7 +75,7 @@ final class AuthGrowthTest {
     AuthRequest huge = new AuthRequest.RoleAdd("r".repeat(60_000));
     long index = appliedIndex();
 
-    assertThat(world.refused(execute("root", huge))).isEqualTo(new Reason.NoSpace());
+    assertThat(world.refused(execute("root", huge))).isEqualTo(new Reason.AuthStoreFull());
     assertThat(world.refused(execute("", huge))).isEqualTo(new Reason.UserEmpty());
     assertThat(appliedIndex()).isEqualTo(index);
   }

@@ -123,7 +123,10 @@ public sealed interface Reason {
   /** The name or the password is wrong. */
   record AuthenticationFailed() implements Reason {}
 
-  /** The request has a password, but the user has none. */
+  /**
+   * The request has a password, but the user has none. Cairn's own authenticator reports {@link
+   * AuthenticationFailed} instead, which does not reveal that the user exists.
+   */
   record PasswordGivenForNoPasswordUser() implements Reason {}
 
   /** A password is longer than can be hashed. */
@@ -155,6 +158,12 @@ public sealed interface Reason {
 
   /** The credential is older than the state of access control. */
   record AuthRevisionOld() implements Reason {}
+
+  /** Users, roles and permissions have reached their memory limit. */
+  record AuthStoreFull() implements Reason {}
+
+  /** One user or role has reached its size limit. */
+  record AuthRecordTooLarge() implements Reason {}
 
   /** Some members do not know access control, or have not started yet. */
   record AuthNotKnownToAll() implements Reason {}
