@@ -37,6 +37,13 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-distribution</artifactId>
+      <exclusions>
+        <!-- Spring Boot brings Logback and does not start with a second SLF4J provider. -->
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-jdk14</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
