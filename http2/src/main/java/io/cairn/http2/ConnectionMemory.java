@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
@@ -67,6 +68,10 @@ public final class ConnectionMemory {
    * Reads one byte at a time while memory is being reclaimed. An event loop serves all readable
    * sockets before it runs the tasks that close evicted connections. With full reads, thousands of
    * connections could allocate many times the limit in that one turn.
+   *
+   * <p>Once a client has closed its side, the epoll transport reads to the end of the input without
+   * asking whether to continue. Byte by byte, that would hold the loop for minutes. Such a client
+   * gets one more read, which is enough for a small request, and then its input counts as ended.
    */
   private static final class PacedReads extends AdaptiveRecvByteBufAllocator {
     private final ClientMemory memory;
@@ -84,6 +89,9 @@ public final class ConnectionMemory {
     private final class PacedHandle extends DelegatingHandle implements ExtendedHandle {
       private final ExtendedHandle adaptive;
 
+      /** The reads of the current turn that were made while memory was being reclaimed. */
+      private int pacedReads;
+
       PacedHandle(ExtendedHandle adaptive) {
         super(adaptive);
         this.adaptive = adaptive;
@@ -91,7 +99,22 @@ public final class ConnectionMemory {
 
       @Override
       public ByteBuf allocate(ByteBufAllocator allocator) {
-        return memory.isReclaiming() ? allocator.ioBuffer(1, 1) : adaptive.allocate(allocator);
+        if (!memory.isReclaiming()) {
+          return adaptive.allocate(allocator);
+        }
+        int bytes = ++pacedReads == 1 ? 1 : MemoryAccount.SPARE_BYTES;
+        return allocator.ioBuffer(bytes, bytes);
+      }
+
+      @Override
+      public void reset(ChannelConfig config) {
+        pacedReads = 0;
+        adaptive.reset(config);
+      }
+
+      @Override
+      public void lastBytesRead(int bytes) {
+        adaptive.lastBytesRead(pacedReads > 2 ? -1 : bytes);
       }
 
       @Override

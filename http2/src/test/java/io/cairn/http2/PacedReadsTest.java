@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.http2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.EventLog.Level;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.memory.MemoryAccount;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class PacedReadsTest {
+  private static final EventLog SILENT =
+      new EventLog() {
+        @Override
+        public boolean writes(Level level) {
+          return false;
+        }
+
+        @Override
+        public void log(Level level, String message, Field... fields) {
+          // The eviction is expected.
+        }
+      };
+
+  /** The loop is that of the epoll transport after the client has closed its side. */
+  @Test
+  @SuppressWarnings("deprecation") // Netty deprecates the handle that its transports use.
+  void inputOfAClientThatHasClosedIsNotDrainedWhileMemoryIsReclaimed() {
+    ClientMemory memory = new ClientMemory(1 << 20, () -> 0, SILENT);
+    memory.open("heavy", 0, () -> {}).newCharge().add(2 << 20);
+    EmbeddedChannel channel = new EmbeddedChannel();
+    ConnectionMemory.open(channel, memory, 0);
+    RecvByteBufAllocator reads = channel.config().getRecvByteBufAllocator();
+    var handle = reads.newHandle();
+    List<Integer> results = new ArrayList<>();
+
+    for (int turn = 0; turn < 2; turn++) {
+      handle.reset(channel.config());
+      do {
+        ByteBuf buffer = handle.allocate(channel.alloc());
+        handle.lastBytesRead(buffer.capacity());
+        buffer.release();
+        results.add(handle.lastBytesRead());
+      } while (handle.lastBytesRead() > 0 && results.size() < 100);
+    }
+
+    int small = MemoryAccount.SPARE_BYTES;
+    assertThat(results).containsExactly(1, small, -1, 1, small, -1);
+  }
+}
