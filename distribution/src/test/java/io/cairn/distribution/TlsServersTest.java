@@ -213,7 +213,7 @@ final class TlsServersTest {
               BodyHandlers.ofString());
 
       assertThat(response.body()).contains("\"health\":\"true\"");
-      assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+      assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
     }
   }
 
