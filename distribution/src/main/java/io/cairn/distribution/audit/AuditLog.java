@@ -42,7 +42,7 @@ public final class AuditLog implements MetricSource, AutoCloseable {
 
   /** The importance of a record. */
   enum Priority {
-    /** A failed call of anybody but an administrator. */
+    /** A failed call of a client that is not an administrator. */
     REFUSED(2),
     /** A successful call of an ordinary user. */
     USER(5),
