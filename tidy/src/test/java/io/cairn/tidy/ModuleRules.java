@@ -129,7 +129,8 @@ final class ModuleRules {
       case "apiprotos" -> from.equals("apigrpc") || from.equals("apihttp");
       case "apigrpc" -> from.equals("apihttp");
       // What both need of TLS and HTTP/2 on Netty's connections is written once.
-      case "grpctls", "http2" -> from.equals("apigrpc") || from.equals("networkgrpc");
+      case "grpctls" -> from.equals("apigrpc") || from.equals("networkgrpc");
+      case "http2" -> Set.of("apigrpc", "apihttp", "networkgrpc").contains(from);
       default -> false;
     };
   }
