@@ -2,6 +2,7 @@
 package io.cairn.conformancetests;
 
 import io.cairn.conformancetests.report.CannotRunException;
+import io.cairn.conformancetests.report.ChildJvm;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;

@@ -4,6 +4,7 @@ package io.cairn.conformancetests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.conformancetests.report.ChildJvm;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;

@@ -5,8 +5,6 @@ import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.conformancetests.report.SubjectJars;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
@@ -20,7 +18,6 @@ import java.util.TreeMap;
  * each other, but neither the kit nor its libraries.
  */
 public final class StorageJars {
-  private static final String SHARED = "io.cairn.spi.";
 
   private final List<Path> jars;
   private final NavigableMap<String, ServiceLoader.Provider<StorageBackend>> backends =
@@ -43,7 +40,7 @@ public final class StorageJars {
 
   private void discover() throws CannotRunException {
     // Stays open until the process ends, because engines keep loading classes from it.
-    PluginClasses classes = new PluginClasses(new SubjectJars(jars).urls());
+    ClassLoader classes = new SubjectJars(jars).pluginLoader();
     try {
       for (ServiceLoader.Provider<StorageBackend> provider :
           ServiceLoader.load(StorageBackend.class, classes).stream().toList()) {
@@ -119,20 +116,5 @@ public final class StorageJars {
       throw new IllegalArgumentException("no storage backend '" + name + "'");
     }
     return provider.get();
-  }
-
-  /** Takes the SPI from the kit and everything else from the jars or the JDK. */
-  private static final class PluginClasses extends URLClassLoader {
-    PluginClasses(URL[] jars) {
-      super("plugins", jars, ClassLoader.getPlatformClassLoader());
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (name.startsWith(SHARED)) {
-        return StorageJars.class.getClassLoader().loadClass(name);
-      }
-      return super.loadClass(name, resolve);
-    }
   }
 }

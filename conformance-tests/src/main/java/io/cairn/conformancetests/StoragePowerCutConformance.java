@@ -58,7 +58,15 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     int commits = Level.ofThisRun().pick(150, 400);
     PowerCuts.Report report;
     try {
-      report = new PowerCuts(backend(), jars(), subdirectory("cuts"), seed, commits).run(images());
+      report =
+          new PowerCuts(
+                  backend(),
+                  jars(),
+                  NativeLibraries.directory(),
+                  subdirectory("cuts"),
+                  seed,
+                  commits)
+              .run(images());
     } catch (PowerCuts.UnsupportedAccess e) {
       throw notTried(e.getMessage() + ", which the recording cannot follow");
     }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.powercut;
 
-import io.cairn.conformancetests.ChildJvm;
-import io.cairn.conformancetests.NativeLibraries;
+import io.cairn.conformancetests.report.ChildJvm;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
@@ -110,6 +109,7 @@ public final class PowerCuts {
   private final long seed;
   private final int commits;
   private final List<Path> jars;
+  private final Path natives;
 
   /**
    * Power cuts for {@code backend}.
@@ -119,11 +119,16 @@ public final class PowerCuts {
    *     when threads of the engine run, so two recordings differ
    */
   public PowerCuts(StorageBackend backend, Path scratch, long seed, int commits) {
-    this(backend, List.of(), scratch, seed, commits);
+    this(backend, List.of(), scratch.resolve("native"), scratch, seed, commits);
   }
 
-  /** Power cuts for a backend that is in {@code jars} instead of on the class path. */
-  public PowerCuts(StorageBackend backend, List<Path> jars, Path scratch, long seed, int commits) {
+  /**
+   * Power cuts for a backend that is in {@code jars} instead of on the class path, and that unpacks
+   * its native libraries into {@code natives}.
+   */
+  public PowerCuts(
+      StorageBackend backend, List<Path> jars, Path natives, Path scratch, long seed, int commits) {
+    this.natives = natives;
     this.jars = List.copyOf(jars);
     this.backend = backend;
     this.scratch = scratch;
@@ -259,12 +264,12 @@ public final class PowerCuts {
   }
 
   private StorageEngine engine(Path folder) throws IOException {
-    return backend.open(
-        new StorageOptions(folder, Workload.TABLES, MEMORY_BYTES_MAX, NativeLibraries.directory()));
+    return backend.open(new StorageOptions(folder, Workload.TABLES, MEMORY_BYTES_MAX, natives));
   }
 
   private Recording record() throws IOException {
     Path directory = Files.createDirectory(scratch.resolve("recorded")).toRealPath();
+    Files.createDirectories(natives);
     Path marks = scratch.toRealPath().resolve("marks");
     Path record = scratch.resolve("record");
     Path output = scratch.resolve("output");
@@ -277,7 +282,7 @@ public final class PowerCuts {
         List.of(
             backend.descriptor().name(),
             directory.toString(),
-            NativeLibraries.directory().toString(),
+            natives.toString(),
             marks.toString(),
             Long.toString(seed),
             Integer.toString(commits)));

@@ -3,8 +3,8 @@ package io.cairn.conformancetests.powercut;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.cairn.conformancetests.ChildJvm;
 import io.cairn.conformancetests.report.CannotRunException;
+import io.cairn.conformancetests.report.ChildJvm;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -55,8 +56,14 @@ public record SubjectJars(List<Path> paths) {
     return new SubjectJars(List.copyOf(paths));
   }
 
-  /** The paths for a class loader. */
-  public URL[] urls() throws CannotRunException {
+  /**
+   * A class loader that shows the JDK, the SPI and these paths, as the server does for a plugin.
+   */
+  public ClassLoader pluginLoader() throws CannotRunException {
+    return new PluginClasses(urls());
+  }
+
+  URL[] urls() throws CannotRunException {
     URL[] urls = new URL[paths.size()];
     for (int i = 0; i < urls.length; i++) {
       try {
@@ -135,6 +142,21 @@ public record SubjectJars(List<Path> paths) {
       return walk.filter(Files::isRegularFile).sorted().toList();
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    }
+  }
+
+  /** Takes the SPI from the kit and everything else from the jars or the JDK. */
+  private static final class PluginClasses extends URLClassLoader {
+    PluginClasses(URL[] jars) {
+      super("plugins", jars, ClassLoader.getPlatformClassLoader());
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (name.startsWith("io.cairn.spi.")) {
+        return SubjectJars.class.getClassLoader().loadClass(name);
+      }
+      return super.loadClass(name, resolve);
     }
   }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.conformancetests;
+package io.cairn.conformancetests.report;
 
-import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.spi.storage.StorageBackend;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -29,10 +28,9 @@ public final class ChildJvm {
 
   /** Finds a backend in {@code jars}, or on the class path if there are none. */
   public static StorageBackend backend(String name, List<String> jars) throws CannotRunException {
-    if (!jars.isEmpty()) {
-      return StorageJars.open(jars).backend(name);
-    }
-    return ServiceLoader.load(StorageBackend.class).stream()
+    ClassLoader classes =
+        jars.isEmpty() ? ChildJvm.class.getClassLoader() : SubjectJars.of(jars).pluginLoader();
+    return ServiceLoader.load(StorageBackend.class, classes).stream()
         .map(ServiceLoader.Provider::get)
         .filter(backend -> backend.descriptor().name().equals(name))
         .findAny()
