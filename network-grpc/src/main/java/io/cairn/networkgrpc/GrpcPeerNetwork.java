@@ -352,6 +352,10 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     NetworkLoop running;
     NameLookup lookup;
     synchronized (this) {
+      if (isStopped) {
+        // Lanes stop after the network, so their tasks may still ask.
+        return CompletableFuture.failedStage(new IOException("the peer network has been stopped"));
+      }
       running = requireLoop();
       lookup = namesOn(running);
     }

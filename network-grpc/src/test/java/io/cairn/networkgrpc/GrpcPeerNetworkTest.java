@@ -307,6 +307,17 @@ final class GrpcPeerNetworkTest {
   }
 
   @Test
+  void askingAfterTheStopFailsTheStageAndNotTheCaller() {
+    try (TestMember caller = new TestMember(9, 1)) {
+      caller.network.stop();
+
+      var answer = caller.network.ask("http://127.0.0.1:1", LONG).toCompletableFuture();
+
+      assertThatThrownBy(answer::get).hasCauseInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
   void requestFailsWithoutListener() throws Exception {
     try (TestMember caller = new TestMember(9, 1)) {
       String deaf = "http://127.0.0.1:" + TestMember.freePort();
