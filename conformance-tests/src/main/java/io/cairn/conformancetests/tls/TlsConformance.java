@@ -92,7 +92,7 @@ public abstract class TlsConformance {
 
   @Nested
   @TestsRule(TlsRules.K3)
-  @DisplayName("K3 clients get http/1.1 if they offer it, otherwise h2 if they offer that")
+  @DisplayName("K3 clients get h2 or http/1.1 if they offer it, and are accepted if they do not")
   class Protocols {
     @ParameterizedTest
     @EnumSource(names = {"CLIENT_LISTENER", "PEER_LISTENER"})
