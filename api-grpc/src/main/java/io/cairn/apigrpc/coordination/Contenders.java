@@ -5,7 +5,6 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Compare;
-import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
@@ -31,9 +30,11 @@ final class Contenders {
   private static final Bytes SEPARATOR = Bytes.utf8("/");
 
   private final StoreService store;
+  private final Departures departures;
 
   Contenders(StoreService store) {
     this.store = store;
+    this.departures = new Departures((caller, deletion) -> store.kv().txn(caller, deletion));
   }
 
   /**
@@ -77,6 +78,7 @@ final class Contenders {
     }
     KeyRange all = keys(name);
     Bytes key = joined(all.key(), Bytes.utf8(Long.toHexString(lease)));
+    departures.cancel(key);
     PutRequest put = new PutRequest(key, value, lease, false, false, false);
     RangeRequest own = RangeRequest.of(KeyRange.single(key));
     return store
@@ -130,7 +132,7 @@ final class Contenders {
             });
     return turn.whenComplete((_, failure) -> {
       if (failure != null) {
-        leave(caller, place);
+        departures.add(caller, place.own());
       }
     });
   }
@@ -147,27 +149,6 @@ final class Contenders {
           }
           return found.header();
         });
-  }
-
-  /** Gives up the place of a client that may have disconnected. */
-  private void leave(Caller caller, Place place) {
-    Caller onItsOwn =
-        new Caller(
-            caller.token(),
-            caller.certificateName(),
-            caller.requireLeader(),
-            caller.viaGateway(),
-            Caller.Call.ENDLESS);
-    // Should this fail, the key goes with its lease.
-    var _ =
-        store
-            .kv()
-            .txn(
-                onItsOwn,
-                new TxnRequest(
-                    List.of(createdAt(place.own().key(), place.own().createRevision())),
-                    List.of(new DeleteRequest(KeyRange.single(place.own().key()), false)),
-                    List.of()));
   }
 
   /** The condition that a key has existed since a revision; 0: that it does not exist. */

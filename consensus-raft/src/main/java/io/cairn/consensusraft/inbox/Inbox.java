@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * next item, or when it looks by itself.
  *
  * <p><b>Bound.</b> Proposals are counted, with their bytes, from the moment they enter until {@link
- * #leave} is called for them; beyond the bound they are refused. Everything else is bounded by the
- * work that the member itself has in flight.
+ * #leave} is called for them; beyond the bound they are refused. The last eighth of the bound is
+ * reserved for clients that are not busy. Everything else is bounded by the work that the member
+ * itself has in flight.
  */
 @ThreadSafe
 public final class Inbox {
@@ -105,8 +106,9 @@ public final class Inbox {
       if (closed) {
         return Admission.CLOSED;
       }
-      // A single proposal of any size is accepted when no other is pending.
-      if (count >= countMax || (count > 0 && bytes + length > bytesMax)) {
+      if (exceeds(length, countMax, bytesMax)
+          || (exceeds(length, countMax - countMax / 8, bytesMax - bytesMax / 8)
+              && proposal.isFromBusyClient())) {
         return Admission.OVERLOADED;
       }
       count++;
@@ -220,6 +222,11 @@ public final class Inbox {
     }
     wake(wake);
     return true;
+  }
+
+  /** A single proposal of any size is accepted when no other is pending. */
+  private boolean exceeds(int length, int countLimit, long bytesLimit) {
+    return count >= countLimit || (count > 0 && bytes + length > bytesLimit);
   }
 
   private boolean put(Object item, Kind kind) {

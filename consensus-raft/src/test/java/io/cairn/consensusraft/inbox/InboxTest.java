@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.consensusraft.fakes.ManualLane;
 import io.cairn.consensusraft.inbox.Inbox.Patience;
 import io.cairn.consensusraft.runtime.TestMachine.Command;
+import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -111,6 +116,22 @@ final class InboxTest {
   }
 
   /** An item behind the last would never be answered. */
+  @Test
+  void busyClientLeavesAnEighthOfTheQueueToOthers() {
+    record Write(Bytes payload, boolean isFromBusyClient) implements Proposal {
+      @Override
+      public void dropped(DropReason reason) {}
+    }
+    ToLongFunction<Write> admitted =
+        write ->
+            Stream.generate(() -> inbox.offer(write, write))
+                .takeWhile(Inbox.Admission.TAKEN::equals)
+                .count();
+
+    assertThat(admitted.applyAsLong(new Write(Bytes.EMPTY, true))).isEqualTo(88);
+    assertThat(admitted.applyAsLong(new Write(Bytes.EMPTY, false))).isEqualTo(12);
+  }
+
   @Test
   void closedInboxRefusesItems() {
     List<Boolean> offered = new ArrayList<>();

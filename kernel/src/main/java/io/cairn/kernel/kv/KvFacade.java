@@ -255,8 +255,9 @@ public final class KvFacade implements KvService {
   private <R> CompletableFuture<R> propose(Caller caller, Command<R> command) {
     AnswerRoom room = caller.call().room();
     return callers.view().enabled()
-        ? callers.identify(caller, identity -> proposer.propose(command, identity, room))
-        : proposer.propose(command, Identity.ANONYMOUS, room);
+        ? callers.identify(
+            caller, identity -> proposer.propose(command, identity, room, caller.call().memory()))
+        : proposer.propose(command, Identity.ANONYMOUS, room, caller.call().memory());
   }
 
   /**

@@ -26,7 +26,9 @@ import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.HeaderResult;
@@ -169,12 +171,12 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     }
     long chosen = id == 0 ? ids.next() : id;
     Command.LeaseGrant grant = new Command.LeaseGrant(chosen, Math.max(ttlSeconds, minTtlSeconds));
-    return identify(caller, identity -> proposer.propose(grant, identity));
+    return propose(caller, grant);
   }
 
   @Override
   public CompletionStage<HeaderResult> revoke(Caller caller, long id) {
-    return identify(caller, identity -> proposer.propose(Command.LeaseRevoke.asked(id), identity));
+    return propose(caller, Command.LeaseRevoke.asked(id));
   }
 
   @Override
@@ -351,6 +353,12 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
       return CompletableFuture.completedFuture(
           new TimeToLive(header(), id, ttl, granted, renewer.findKeys(id)));
     }
+  }
+
+  private <R> CompletableFuture<R> propose(Caller caller, Command<R> command) {
+    MemoryAccount client = caller.call().memory();
+    return identify(
+        caller, identity -> proposer.propose(command, identity, AnswerRoom.UNBOUNDED, client));
   }
 
   /**

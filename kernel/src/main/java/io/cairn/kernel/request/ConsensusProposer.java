@@ -11,6 +11,7 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
@@ -64,6 +65,12 @@ public final class ConsensusProposer implements Proposer {
 
   @Override
   public <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room) {
+    return propose(command, identity, room, MemoryAccount.UNLIMITED);
+  }
+
+  @Override
+  public <R> CompletableFuture<R> propose(
+      Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {
     if (consensus.status().committedIndex()
         > statePublisher.state().appliedIndex() + APPLY_LAG_MAX) {
       return StoreFutures.refused(new Reason.TooManyRequests());
@@ -78,6 +85,7 @@ public final class ConsensusProposer implements Proposer {
             payload.length() > LARGE_BYTES ? decoded(payload) : command,
             identity,
             room,
+            client,
             payload,
             timeoutClassifier,
             metrics);

@@ -5,6 +5,7 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.metrics.OperationKind;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.spi.auth.Identity;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public final class PendingCommand<R> extends PendingAnswer<R> {
   private final Command<R> command;
   private final Identity identity;
   private final AnswerRoom room;
+  private final MemoryAccount client;
   private final RequestMetrics metrics;
   private final long begunNanos;
 
@@ -23,6 +25,7 @@ public final class PendingCommand<R> extends PendingAnswer<R> {
       Command<R> command,
       Identity identity,
       AnswerRoom room,
+      MemoryAccount client,
       Bytes payload,
       @Nullable TimeoutClassifier timeoutClassifier,
       RequestMetrics metrics) {
@@ -30,8 +33,14 @@ public final class PendingCommand<R> extends PendingAnswer<R> {
     this.command = command;
     this.identity = identity;
     this.room = room;
+    this.client = client;
     this.metrics = metrics;
     this.begunNanos = metrics.begun();
+  }
+
+  @Override
+  public boolean isFromBusyClient() {
+    return client.isHeavy();
   }
 
   /** Counts as a success also if the state refused the command, as in etcd: alerts look at it. */

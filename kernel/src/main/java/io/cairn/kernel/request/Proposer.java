@@ -5,6 +5,7 @@ import io.cairn.kernel.command.Command;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,6 +25,15 @@ public interface Proposer {
    *     io.cairn.spi.store.StoreException}
    */
   <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room);
+
+  /**
+   * Proposes a client's command. If the queue is almost full, it is refused when {@code client} is
+   * heavy.
+   */
+  default <R> CompletableFuture<R> propose(
+      Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {
+    return propose(command, identity, room);
+  }
 
   /** As above for commands with small responses. */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity) {

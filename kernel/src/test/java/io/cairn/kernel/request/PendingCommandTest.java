@@ -8,6 +8,7 @@ import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
@@ -47,6 +48,7 @@ final class PendingCommandTest {
         Command.LeaseRevoke.asked(7),
         Identity.ANONYMOUS,
         AnswerRoom.UNBOUNDED,
+        MemoryAccount.UNLIMITED,
         Bytes.EMPTY,
         null,
         metrics);

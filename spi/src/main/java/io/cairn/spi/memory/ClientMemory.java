@@ -174,9 +174,13 @@ public final class ClientMemory implements MetricSource {
     return nanos.getAsLong();
   }
 
+  boolean isHeavy(long weight) {
+    return weight > capacity / HEAVY_DIVISOR;
+  }
+
   /** Whether an account that would have {@code weight} may reserve {@code bytes} more. */
   boolean admits(long bytes, long weight) {
-    long limit = weight > capacity / HEAVY_DIVISOR ? lowWater() : capacity + capacity / 4;
+    long limit = isHeavy(weight) ? lowWater() : capacity + capacity / 4;
     return used.get() + bytes <= limit;
   }
 

@@ -76,6 +76,11 @@ public final class MemoryAccount implements AutoCloseable {
     }
   }
 
+  /** Whether the connection is heavy, as {@link ClientMemory} defines it. */
+  public boolean isHeavy() {
+    return memory != null && memory.isHeavy(weight(memory.nanos()));
+  }
+
   /** Releases all charges except the lasting ones. Closing twice is harmless. */
   @Override
   public void close() {
