@@ -203,7 +203,7 @@ final class KeysTest {
     HttpResponse<String> page = server.get("/kv?prefix=large/&limit=2");
 
     assertThat(all.statusCode()).isEqualTo(429);
-    assertThat(all.body()).contains("set a limit");
+    assertThat(all.body()).contains("set a lower limit");
     assertThat(page.statusCode()).isEqualTo(200);
   }
 
