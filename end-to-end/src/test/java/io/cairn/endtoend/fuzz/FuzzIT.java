@@ -171,7 +171,6 @@ final class FuzzIT {
     if (SECONDS > 0) {
       command.add("-max_total_time=" + SECONDS);
       command.add("-seed=" + (1 + Seeds.baseOfThisRun() % Integer.MAX_VALUE));
-      command.add("--coverage_report=coverage.txt");
     } else {
       command.add(1, "-XX:TieredStopAtLevel=1");
       command.add("-runs=" + target.executions());
