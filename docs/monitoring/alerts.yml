@@ -89,6 +89,14 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its index memory; at 100 % the cluster refuses puts"
           action: Compact, delete keys, or give the member more memory.
 
+      - alert: CairnClientMemoryExhausted
+        expr: increase(cairn_client_memory_refusals_total[5m]) + increase(cairn_client_memory_evictions_total[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses requests or closes connections because its clients hold too much memory"
+          action: The log names the client. Check it for leaked watchers or calls, or raise --memory-budget.
+
       - alert: CairnFilesRunOut
         expr: process_open_fds / process_max_fds > 0.9
         for: 5m
