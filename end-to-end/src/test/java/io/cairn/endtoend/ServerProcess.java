@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Starts a Cairn in a shell that has run {@code limits}, such as {@code ulimit -n 400}. */
-  static ServerProcess startWithin(String limits, Path dataDir, String... more) throws Exception {
+  public static ServerProcess startWithin(String limits, Path dataDir, String... more)
+      throws Exception {
     int port = freePort();
     List<String> command =
         new ArrayList<>(List.of("/bin/sh", "-c", limits + " && exec \"$0\" \"$@\""));
@@ -234,6 +236,20 @@ public final class ServerProcess implements AutoCloseable {
   /** The number of the process. */
   public long pid() {
     return process().pid();
+  }
+
+  /**
+   * The peak resident memory of the process, without mapped program files, which the system drops
+   * when it needs memory.
+   */
+  public long peakMegabytes() throws IOException {
+    List<String> status = Files.readAllLines(Path.of("/proc", Long.toString(pid()), "status"));
+    return (kilobytes(status, "VmHWM:") - kilobytes(status, "RssFile:")) / 1024;
+  }
+
+  private static long kilobytes(List<String> status, String name) {
+    String line = status.stream().filter(each -> each.startsWith(name)).findFirst().orElseThrow();
+    return Long.parseLong(line.replaceAll("\\D", ""));
   }
 
   /** Ends the process as a power cut would, as far as a process can. */

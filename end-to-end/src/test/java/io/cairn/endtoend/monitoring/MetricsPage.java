@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param types the type of each metric
  * @param values the value of each series, under its name and labels as they stand on the page
  */
-record MetricsPage(String text, Map<String, String> types, Map<String, Double> values) {
+public record MetricsPage(String text, Map<String, String> types, Map<String, Double> values) {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   static MetricsPage of(EmbeddedServer server) throws Exception {
@@ -26,7 +26,7 @@ record MetricsPage(String text, Map<String, String> types, Map<String, Double> v
   }
 
   /** The page of the server at {@code address}. */
-  static MetricsPage at(URI address) throws Exception {
+  public static MetricsPage at(URI address) throws Exception {
     try (HttpClient client = HttpClient.newHttpClient()) {
       HttpRequest request =
           HttpRequest.newBuilder(address.resolve("/metrics")).timeout(PATIENCE).build();
@@ -51,7 +51,7 @@ record MetricsPage(String text, Map<String, String> types, Map<String, Double> v
   }
 
   /** The sum of all series of that name that have {@code labels}, each as {@code name="value"}. */
-  double sum(String name, String... labels) {
+  public double sum(String name, String... labels) {
     return values.entrySet().stream()
         .filter(series -> series.getKey().split("[{]", 2)[0].equals(name))
         .filter(series -> Stream.of(labels).allMatch(series.getKey()::contains))

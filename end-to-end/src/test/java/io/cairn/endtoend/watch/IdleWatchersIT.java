@@ -14,7 +14,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,7 +95,7 @@ final class IdleWatchersIT {
         idle.forEach(SequenceWatcher::close);
       }
 
-      long megabytes = megabytesMax(server);
+      long megabytes = server.peakMegabytes();
       System.out.printf(
           "%d watchers: %d puts, p99 %.1f ms; beside %d idle ones: %d puts, p99 %.1f ms; %d MB%n",
           READERS, alone.size(), p99(alone), IDLE, beside.size(), p99(beside), megabytes);
@@ -166,20 +165,5 @@ final class IdleWatchersIT {
   private static double p99(List<Long> nanos) {
     List<Long> sorted = nanos.stream().sorted().toList();
     return sorted.get(sorted.size() * 99 / 100) / 1e6;
-  }
-
-  /**
-   * The most memory that the server's process has had, as Linux says, without the program files
-   * that are mapped: the system drops them when it needs memory.
-   */
-  private static long megabytesMax(ServerProcess server) throws Exception {
-    List<String> status =
-        Files.readAllLines(Path.of("/proc", Long.toString(server.pid()), "status"));
-    return (kilobytes(status, "VmHWM:") - kilobytes(status, "RssFile:")) / 1024;
-  }
-
-  private static long kilobytes(List<String> status, String name) {
-    String line = status.stream().filter(each -> each.startsWith(name)).findFirst().orElseThrow();
-    return Long.parseLong(line.replaceAll("\\D", ""));
   }
 }

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.flood;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.v3electionpb.CampaignRequest;
+import io.cairn.apiprotos.v3lockpb.LockRequest;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.GrpcClient;
+import io.cairn.endtoend.ServerProcess;
+import io.cairn.endtoend.monitoring.MetricsPage;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * No client can end a member. During each {@link Flood}, and during all of them at once, every put
+ * of another client succeeds. Afterwards the memory is released.
+ *
+ * <p>{@code -Dcairn.flood.scale} multiplies the floods, and {@code -Dcairn.flood.megabytes} sets
+ * the memory budget. {@code -Dcairn.flood.limits} is a shell command that runs before the server,
+ * for example one that moves the shell into a control group.
+ */
+final class FloodIT {
+  private static final int SCALE = Integer.getInteger("cairn.flood.scale", 1);
+  private static final int MEGABYTES = Integer.getInteger("cairn.flood.megabytes", 256);
+  private static final String LIMITS = System.getProperty("cairn.flood.limits", "true");
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /** The memory of the well-behaved client and of the request for the metrics. */
+  private static final int REMAINING_BYTES_MAX = 256 << 10;
+
+  @TempDir Path directory;
+
+  @TestFactory
+  Stream<DynamicTest> memberKeepsServing() throws Exception {
+    ServerProcess server =
+        ServerProcess.startWithin(LIMITS, directory, "--memory-budget", MEGABYTES + "M");
+    GrpcClient client = new GrpcClient("127.0.0.1", server.port());
+    prepare(client);
+    return Stream.concat(
+            Flood.ALL.stream()
+                .map(one ->
+                    DynamicTest.dynamicTest(
+                        one.name(), () -> survive(server, client, List.of(one)))),
+            Stream.of(
+                DynamicTest.dynamicTest("all at once", () -> survive(server, client, Flood.ALL))))
+        .onClose(client::close)
+        .onClose(server::close);
+  }
+
+  /** Creates what the floods refer to, and fills the value cache. */
+  private static void prepare(GrpcClient client) {
+    put(client, Flood.MEDIUM_KEY.toStringUtf8(), 60_000);
+    for (long id = 1; id <= Flood.WAITING_LEASE; id++) {
+      var _ =
+          client
+              .lease()
+              .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(86_400).build());
+    }
+    var _ = client.lock().lock(LockRequest.newBuilder().setName(Flood.LOCK).setLease(1).build());
+    ByteString large = ByteString.copyFrom(new byte[1_000_000]);
+    var _ =
+        client
+            .election()
+            .campaign(
+                CampaignRequest.newBuilder()
+                    .setName(Flood.ELECTION)
+                    .setLease(1)
+                    .setValue(large)
+                    .build());
+    for (int i = 0; i < MEGABYTES; i++) {
+      put(client, "cached/" + i, 200_000);
+    }
+    for (int i = 0; i < MEGABYTES; i++) {
+      var _ =
+          client
+              .kv()
+              .range(
+                  RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("cached/" + i)).build());
+    }
+  }
+
+  private static void survive(ServerProcess server, GrpcClient client, List<Flood> floods)
+      throws Exception {
+    assertThat(server.isRunning()).as("the member survived the floods before").isTrue();
+    List<RawConnections> sockets = new ArrayList<>();
+    List<Callable<Boolean>> senders = new ArrayList<>();
+    for (Flood flood : floods) {
+      RawConnections own = new RawConnections(server.port());
+      sockets.add(own);
+      senders.add(() -> {
+        flood.send(own, SCALE);
+        return true;
+      });
+    }
+    AtomicBoolean isSent = new AtomicBoolean();
+
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Future<?> puts = threads.submit(() -> putUntil(client, isSent));
+      try {
+        for (Future<Boolean> sender : threads.invokeAll(senders)) {
+          sender.get();
+        }
+      } finally {
+        isSent.set(true);
+      }
+      puts.get();
+    } finally {
+      for (RawConnections own : sockets) {
+        own.close();
+      }
+      assertThat(server.isRunning()).as(server::log).isTrue();
+    }
+
+    URI url = URI.create("http://127.0.0.1:" + server.port());
+    Eventually.holds(
+        "the memory of the flood released",
+        TIMEOUT,
+        () -> MetricsPage.at(url).sum("cairn_client_memory_bytes") < REMAINING_BYTES_MAX);
+    assertThat(server.logLines()).noneMatch(line -> line.contains("\"level\":\"error\""));
+    assertThat(server.peakMegabytes()).isLessThanOrEqualTo(MEGABYTES * 4L / 3);
+  }
+
+  /** Writes until the flood has been sent, and then some more while its connections are open. */
+  private static void putUntil(GrpcClient client, AtomicBoolean isSent) {
+    for (int after = 0, i = 0; after < 150; after += isSent.get() ? 1 : 0, i++) {
+      put(client, Flood.WRITTEN + i % 2, 1_000);
+    }
+  }
+
+  private static void put(GrpcClient client, String key, int bytes) {
+    PutRequest request =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFrom(new byte[bytes]))
+            .build();
+    assertThat(client.kv().put(request).getHeader().getRevision()).isPositive();
+  }
+}
