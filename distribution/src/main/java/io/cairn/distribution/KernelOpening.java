@@ -129,7 +129,7 @@ final class KernelOpening {
       throw e;
     }
     clients.setCapacity(plan.clientBytes());
-    clients.onChange(kernel::yieldToClients);
+    kernel.shareHeapWith(clients);
     metrics.add(kernel);
     metrics.add(replication);
     metrics.add(network);

@@ -2,6 +2,7 @@
 package io.cairn.kernel;
 
 import io.cairn.kernel.access.AuthFacade;
+import io.cairn.kernel.admission.HeapShares;
 import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.FeatureGate;
@@ -48,6 +49,7 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
@@ -142,6 +144,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   private final Replica replica;
   private final Consensus consensus;
+  private final AccessControl access;
   private final MemoryAdmission admission;
   private final KvFacade kv;
   private final LeaseFacade lease;
@@ -174,6 +177,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private Kernel(KernelOptions options, Parts parts, Environment environment, Replica replica) {
     this.replica = replica;
     this.consensus = parts.consensus();
+    this.access = parts.access();
     Scheduler scheduler = environment.scheduler();
     Lane background = replica.background;
     StatePublisher statePublisher = replica.statePublisher;
@@ -327,9 +331,15 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return historyComparison.findDifferingMembers();
   }
 
-  /** Shrinks the value cache while clients hold {@code bytes} of memory. Any thread. */
-  public void yieldToClients(long bytes) {
-    replica.cache.yieldBytes(bytes);
+  /**
+   * Makes the value cache, leases and users share the heap with {@code clients}. Before {@link
+   * #start}.
+   */
+  public void shareHeapWith(ClientMemory clients) {
+    HeapShares shares = new HeapShares(clients, replica.cache);
+    Runnable update = () -> shares.stateChanged(replica.leases.count(), access.heapBytes());
+    update.run();
+    replica.statePublisher.listen((_, _) -> update.run());
   }
 
   /** Completes, on a lane, when this member has been removed from the cluster and must stop. */

@@ -62,6 +62,11 @@ public final class RbacAccess implements AccessControl {
   }
 
   @Override
+  public long heapBytes() {
+    return state.bytes();
+  }
+
+  @Override
   public Runnable admit(AuthRequest command) {
     return admission.admit(command);
   }

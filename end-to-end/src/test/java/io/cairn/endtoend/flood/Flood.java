@@ -10,6 +10,8 @@ import static io.cairn.endtoend.flood.Wire.message;
 import static io.cairn.endtoend.flood.Wire.repeat;
 
 import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.AuthRoleAddRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RequestOp;
 import io.cairn.apiprotos.etcdserverpb.TxnRequest;
@@ -55,7 +57,8 @@ record Flood(
   private static final String PUT = "etcdserverpb.KV/Put";
   private static final String WATCH = "etcdserverpb.Watch/Watch";
 
-  static final List<Flood> ALL =
+  /** The floods whose memory is released when their connections close. */
+  static final List<Flood> TRANSIENT =
       List.of(
           manyConnections("idle connections", 1_500, () -> Stream.of(Wire.preface(true))),
           manyConnections(
@@ -172,6 +175,39 @@ record Flood(
                           message(
                               LeaderRequest.newBuilder().setName(ELECTION).build().toByteArray()),
                           true))));
+
+  /** The floods that leave replicated state on the heap. */
+  static final List<Flood> LASTING =
+      List.of(
+          longConnection(
+              "leases",
+              true,
+              scale ->
+                  calls(
+                      250_000 * scale,
+                      true,
+                      call(
+                          "etcdserverpb.Lease/LeaseGrant",
+                          message(
+                              LeaseGrantRequest.newBuilder().setTTL(86_400).build().toByteArray()),
+                          true))),
+          longConnection(
+              "roles",
+              true,
+              scale ->
+                  calls(
+                      3_000 * scale,
+                      true,
+                      id ->
+                          call(
+                                  "etcdserverpb.Auth/RoleAdd",
+                                  message(
+                                      AuthRoleAddRequest.newBuilder()
+                                          .setName("%050000d".formatted(id))
+                                          .build()
+                                          .toByteArray()),
+                                  true)
+                              .on(id))));
 
   /** Sends the flood. The connections stay open until the caller closes them. */
   void send(RawConnections sockets, int scale) throws IOException {

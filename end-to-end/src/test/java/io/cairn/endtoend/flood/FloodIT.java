@@ -17,7 +17,9 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -53,13 +55,15 @@ final class FloodIT {
         ServerProcess.startWithin(LIMITS, directory, "--memory-budget", MEGABYTES + "M");
     GrpcClient client = new GrpcClient("127.0.0.1", server.port());
     prepare(client);
-    return Stream.concat(
-            Flood.ALL.stream()
-                .map(one ->
-                    DynamicTest.dynamicTest(
-                        one.name(), () -> survive(server, client, List.of(one)))),
-            Stream.of(
-                DynamicTest.dynamicTest("all at once", () -> survive(server, client, Flood.ALL))))
+    SequencedMap<String, List<Flood>> rounds = new LinkedHashMap<>();
+    Flood.TRANSIENT.forEach(flood -> rounds.put(flood.name(), List.of(flood)));
+    rounds.put("all at once", Flood.TRANSIENT);
+    Flood.LASTING.forEach(flood -> rounds.put(flood.name(), List.of(flood)));
+    rounds.put("all at once, with leases and roles at their limits", Flood.TRANSIENT);
+    return rounds.entrySet().stream()
+        .map(round ->
+            DynamicTest.dynamicTest(
+                round.getKey(), () -> survive(server, client, round.getValue())))
         .onClose(client::close)
         .onClose(server::close);
   }

@@ -256,10 +256,12 @@ public final class AuthFacade implements AuthService {
   private CompletableFuture<AuthResult> identifyAndPropose(Caller caller, AuthRequest request) {
     return StoreFutures.then(
         features.require(FeatureLevel.ACCESS_CONTROL),
-        known -> context.callers().identify(caller, identity -> propose(request, identity)));
+        known ->
+            context.callers().identify(caller, identity -> propose(caller, request, identity)));
   }
 
-  private CompletableFuture<AuthResult> propose(AuthRequest request, Identity identity) {
+  private CompletableFuture<AuthResult> propose(
+      Caller caller, AuthRequest request, Identity identity) {
     Reason denial = rejection(identity, users());
     Runnable release;
     try {
@@ -272,7 +274,7 @@ public final class AuthFacade implements AuthService {
         applied,
         () ->
             StoreFutures.relay(
-                context.proposer().propose(new Command.Auth(request), identity), applied));
+                context.proposer().propose(new Command.Auth(request), identity, caller), applied));
     if (denial != null) {
       // A command that is about to be denied must not hold memory that administrators need.
       release.run();

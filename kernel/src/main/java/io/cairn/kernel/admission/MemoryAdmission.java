@@ -38,7 +38,7 @@ public final class MemoryAdmission {
   public static final int LEASES_MIN = 10_000;
 
   /** The heap memory of a lease without keys, on the leader. */
-  private static final int LEASE_BYTES = 288;
+  static final int LEASE_BYTES = 288;
 
   /**
    * Writes up to this cost are not counted while they are in flight. The bound on waiting proposals

@@ -220,7 +220,8 @@ public final class KvFacade implements KvService {
       }
       CompletableFuture<HeaderResult> compacted =
           callers.administer(
-              caller, identity -> proposer.propose(new Command.Compaction(request), identity));
+              caller,
+              identity -> proposer.propose(new Command.Compaction(request), identity, caller));
       return request.physical() ? whenFreed(compacted, request.revision()) : compacted;
     } catch (RuntimeException | Error failure) {
       return failed(failure);

@@ -26,9 +26,7 @@ import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.metrics.MetricSink;
-import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.HeaderResult;
@@ -356,9 +354,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   private <R> CompletableFuture<R> propose(Caller caller, Command<R> command) {
-    MemoryAccount client = caller.call().memory();
-    return identify(
-        caller, identity -> proposer.propose(command, identity, AnswerRoom.UNBOUNDED, client));
+    return identify(caller, identity -> proposer.propose(command, identity, caller));
   }
 
   /**

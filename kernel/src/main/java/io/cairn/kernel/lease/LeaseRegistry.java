@@ -98,7 +98,7 @@ public final class LeaseRegistry {
   }
 
   /** The number of leases. */
-  int count() {
+  public int count() {
     synchronized (leases) {
       return leases.size();
     }

@@ -113,7 +113,9 @@ public final class MaintenanceFacade implements MaintenanceService {
             action == Alarm.Action.ACTIVATE
                     && parts.alarms().list(Alarm.Kind.NONE).size() >= ALARMS_MAX
                 ? StoreFutures.refused(new Reason.TooManyAlarms())
-                : context.proposer().propose(new Command.AlarmCommand(action, alarm), identity);
+                : context
+                    .proposer()
+                    .propose(new Command.AlarmCommand(action, alarm), identity, caller);
     return action == Alarm.Action.GET
         ? context.callers().known(caller, propose)
         : context.callers().administer(caller, propose);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * had to fetch from the engine, up to its budget, so a member takes the memory only if it has a use
  * for it.
  *
- * <p>The cache shrinks, to an eighth of its budget at most, while clients need the heap ({@link
+ * <p>The cache shrinks, to an eighth of its budget at most, while others need the heap ({@link
  * #yieldBytes}).
  *
  * <p>A table outside the heap maps a revision to its place ({@link CacheSlots}). Its entries are

@@ -7,6 +7,7 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
+import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -35,7 +36,12 @@ public interface Proposer {
     return propose(command, identity, room);
   }
 
-  /** As above for commands with small responses. */
+  /** Proposes a command of {@code caller} whose response is small. */
+  default <R> CompletableFuture<R> propose(Command<R> command, Identity identity, Caller caller) {
+    return propose(command, identity, AnswerRoom.UNBOUNDED, caller.call().memory());
+  }
+
+  /** Proposes a command of the member itself whose response is small. */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity) {
     return propose(command, identity, AnswerRoom.UNBOUNDED);
   }

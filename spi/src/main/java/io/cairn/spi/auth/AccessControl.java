@@ -31,6 +31,11 @@ public interface AccessControl {
   /** Applies one command, adding what must be stored to {@code batch} (A1, A2). */
   AuthResult apply(long index, AuthRequest command, List<Mutation> batch);
 
+  /** The heap memory of the applied users and roles. The member keeps that much free for them. */
+  default long heapBytes() {
+    return 0;
+  }
+
   /**
    * Reserves memory for a command before this member proposes it. Any thread may call this. {@link
    * #apply} must not enforce such limits, because they differ between members (A1).

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.admission;
+
+import io.cairn.kernel.records.ValueCache;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.memory.ClientMemory;
+
+/**
+ * Divides a part of the heap among three uses whose limits together exceed it.
+ *
+ * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
+ * second: their limit falls to as little as a quarter when leases and users take more than half as
+ * much as that limit. The value cache gives way to both.
+ */
+@ThreadSafe
+public final class HeapShares {
+  /** The size of the replicated state is rounded down to this part of the clients' limit. */
+  private static final int STEPS = 64;
+
+  private final ClientMemory clients;
+  private final ValueCache cache;
+  private final long clientBytesMax;
+
+  // Written by the lane that publishes states, and read by the threads that charge clients.
+  private volatile long stateBytes;
+
+  /** Takes over the limit of {@code clients}; the present one is the maximum. */
+  public HeapShares(ClientMemory clients, ValueCache cache) {
+    this.clients = clients;
+    this.cache = cache;
+    this.clientBytesMax = clients.capacity();
+    clients.onChange(this::resizeCache);
+  }
+
+  /** Records the number of leases and the memory of users and roles. One thread at a time. */
+  public void stateChanged(int leases, long accessBytes) {
+    long bytes = (long) leases * MemoryAdmission.LEASE_BYTES + accessBytes;
+    long rounded = bytes - bytes % (clientBytesMax / STEPS);
+    if (rounded != stateBytes) {
+      stateBytes = rounded;
+      clients.setCapacity(
+          Math.clamp(clientBytesMax * 3 / 2 - rounded, clientBytesMax / 4, clientBytesMax));
+      resizeCache(clients.usedBytes());
+    }
+  }
+
+  private void resizeCache(long clientBytes) {
+    cache.yieldBytes(stateBytes + clientBytes);
+  }
+}
