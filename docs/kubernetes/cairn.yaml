@@ -121,7 +121,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # Three quarters of the limit below.
+            # Half of the limit below. A third of the other half is for the key index: about three million keys.
             - name: ETCD_MEMORY_BUDGET
               value: 768M
           ports:
@@ -154,9 +154,9 @@ spec:
           resources:
             requests:
               cpu: 500m
-              memory: 1Gi
+              memory: 1536Mi
             limits:
-              memory: 1Gi
+              memory: 1536Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
