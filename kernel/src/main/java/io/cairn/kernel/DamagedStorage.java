@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Takes a member that has read a damaged record out of service, as far as its cluster can spare it.
+ * Takes a member out of service after it has read a damaged record, if the cluster can do without
+ * it.
  *
  * <p>If the other connected voters are a majority, the member stops as after any failure of the
  * engine: by an exception on a lane. Otherwise it keeps running to preserve the majority, and only

@@ -70,16 +70,16 @@ import java.util.concurrent.CompletionStage;
  * One member's store, assembled from its parts.
  *
  * <p>{@link #open} recovers the state of the engine; {@link #start} starts consensus from there.
- * Then the services accept requests. {@link #stop} ends that and makes all applied entries durable.
- * {@link #close} releases memory and engine; it must follow the end of the environment's lanes,
- * because reads may be running on them.
+ * Then the services accept requests. {@link #stop} stops the services and makes all applied entries
+ * durable. {@link #close} releases the memory and the engine. It must be called after the
+ * environment's lanes have stopped, because reads may be running on them.
  */
 @ThreadSafe
 public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   /**
-   * What surrounds a kernel.
+   * The runtime environment of a kernel.
    *
-   * @param leaseTime the clock by which leases expire; tests move it by themselves
+   * @param leaseTime the clock by which leases expire; tests advance it manually
    * @param spareMemory the limit of the secondary cache
    */
   public record Environment(
@@ -92,7 +92,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       KernelOptions.Warnings warnings,
       TimeSource leaseTime,
       SpareMemory spareMemory) {
-    /** Without spare memory. */
+    /** Creates an environment without spare memory. */
     public Environment(
         Scheduler scheduler,
         TimeSource time,
@@ -105,7 +105,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       this(scheduler, time, rng, log, probe, tracer, warnings, leaseTime, SpareMemory.NONE);
     }
 
-    /** As above, with leases that expire by the clock of everything else. */
+    /** Creates an environment without spare memory, in which leases expire by {@code time}. */
     public Environment(
         Scheduler scheduler,
         TimeSource time,
@@ -117,7 +117,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       this(scheduler, time, rng, log, probe, tracer, warnings, time);
     }
 
-    /** Without tracing, and without warnings of slow work. */
+    /** Creates an environment without tracing and without warnings about slow operations. */
     public Environment(Scheduler scheduler, TimeSource time, Rng rng, EventLog log, Probe probe) {
       this(scheduler, time, rng, log, probe, RequestTracer.OFF, KernelOptions.Warnings.NONE);
     }
@@ -128,7 +128,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *
    * @param engine opened with the tables of {@link io.cairn.kernel.state.Tables#ALL}; belongs to
    *     the kernel from now on
-   * @param engines opens the next engine when a state arrives from another member
+   * @param engines opens the next engine when a snapshot arrives from another member
    * @param consensus not started yet
    * @param network connects to the other members, none of which can have sent a request yet
    * @param access access control, not loaded yet
@@ -262,7 +262,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             memberStatus,
             callers,
             scheduler,
-            // Only spreads timers, so it need not be unpredictable.
+            // It only adds jitter to timers, so it need not be unpredictable.
             environment.rng().split("watch"));
     this.auth = new AuthFacade(context, features, parts.access(), parts.authenticator());
     this.cluster = new ClusterFacade(context, replica.members, health, calls);
@@ -332,8 +332,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Makes the value cache, leases and users share the heap with {@code clients}. Before {@link
-   * #start}.
+   * Makes the value cache, leases and users share the heap with {@code clients}. Call it before
+   * {@link #start}.
    */
   public void shareHeapWith(ClientMemory clients) {
     HeapShares shares = new HeapShares(clients, replica.cache);
@@ -368,7 +368,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     consensus.stop();
     watch.close();
     lease.close();
-    // Long reads release the engine on the background lane, which ends before close().
+    // Long reads release the engine on the background lane, which stops before close().
     var _ = maintenance.stop();
     replica.stop();
   }
@@ -435,7 +435,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return replica.members;
   }
 
-  /** State transfers to and from other members. */
+  /** Snapshot transfers to and from other members. */
   public StateTransfers transfers() {
     return replica.transfers;
   }

@@ -62,7 +62,7 @@ record KernelMetrics(
         sink.gauge(
             "etcd_cluster_version", "Which version is running. 1 for 'cluster_version' label.");
     if (!clusterVersion.isEmpty()) {
-      // Without the last part, which is always 0.
+      // Omit the patch version, which is always 0.
       cluster.add(
           1, "cluster_version", clusterVersion.substring(0, clusterVersion.lastIndexOf('.')));
     }

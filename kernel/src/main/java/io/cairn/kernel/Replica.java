@@ -167,7 +167,7 @@ final class Replica implements AutoCloseable {
             traces);
   }
 
-  /** Starts to free records that an earlier run has left. Before consensus starts. */
+  /** Starts to free the records that an earlier run left. Call it before consensus starts. */
   void start(AppliedCompaction.Witness witness) {
     compactor.start(machine, recoveredFloor, witness);
   }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class AuthFacade implements AuthService {
-  /** The role whose owners may do everything. */
+  /** The role whose users may do everything. */
   private static final String ROOT = "root";
 
   private final ServiceContext context;
@@ -243,8 +243,8 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Applying an entry does not check whether the administrator's token has been revoked. So this
-   * member catches up first: it may not have applied the change of the password yet.
+   * Applying an entry does not check whether the administrator's token has been revoked. This
+   * member may not have applied the password change yet, so it passes a read barrier first.
    */
   private CompletableFuture<AuthResult> change(Caller caller, AuthRequest request) {
     return caller.token() == null || !users().enabled()

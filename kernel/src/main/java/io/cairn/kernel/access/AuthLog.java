@@ -10,7 +10,7 @@ import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** Logs the changes of users and roles that went through this member, in etcd's words. */
+/** Logs the changes of users and roles that went through this member, with etcd's messages. */
 @ThreadSafe
 final class AuthLog {
   private final EventLog log;
@@ -55,7 +55,7 @@ final class AuthLog {
           AuthRequest.UserList _,
           AuthRequest.RoleGet _,
           AuthRequest.RoleList _ -> {
-        // They change nothing.
+        // These requests change nothing.
       }
     }
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Limits how many logins replicate their token at a time; the others wait in order.
  *
  * <p>After an election all clients may log in at once. Proposed together, a thousand tokens would
- * fill the batches in which the puts of other clients travel, and each put would take as long as
+ * fill the batches that also carry the puts of other clients, and each put would take as long as
  * all of them.
  */
 @ThreadSafe
@@ -23,7 +23,7 @@ final class LoginQueue {
   /** This is little compared with other traffic, and still permits thousands of logins a second. */
   static final int RUNNING_MAX = 16;
 
-  /** The objects of a waiting login, without its name and password. */
+  /** The memory of a queued login, without its name and password. */
   static final int LOGIN_BYTES = 128;
 
   private static final long BYTES_MIN = 128 << 10;
@@ -79,8 +79,8 @@ final class LoginQueue {
   }
 
   /**
-   * Starts waiting logins while there is room. One thread at a time does so: a login may end at
-   * once, and would otherwise start the next one within its own call, and so on.
+   * Starts queued logins up to the limit. Only one thread does so at a time, because a login may
+   * complete immediately and would otherwise start the next one recursively.
    */
   private void startNext() {
     for (Runnable next = next(true); next != null; next = next(false)) {

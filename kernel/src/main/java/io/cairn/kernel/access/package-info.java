@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The service of users, roles and permissions: whatever access control the distribution was built
- * with stands behind it. Start at {@link io.cairn.kernel.access.AuthFacade}.
+ * The service for users, roles and permissions. It delegates to the access control that the
+ * distribution was built with. Start at {@link io.cairn.kernel.access.AuthFacade}.
  */
 @NullMarked
 package io.cairn.kernel.access;

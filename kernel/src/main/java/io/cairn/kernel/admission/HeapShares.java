@@ -9,12 +9,15 @@ import io.cairn.spi.memory.ClientMemory;
  * Divides a part of the heap among three uses whose limits together exceed it.
  *
  * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
- * second: their limit falls to as little as a quarter when leases and users take more than half as
- * much as that limit. The value cache gives way to both.
+ * second: their limit falls to as little as a quarter when leases and users take more than half of
+ * that limit. The value cache shrinks for both.
  */
 @ThreadSafe
 public final class HeapShares {
-  /** The size of the replicated state is rounded down to this part of the clients' limit. */
+  /**
+   * The size of the replicated state is rounded down to a multiple of this fraction of the clients'
+   * limit.
+   */
   private static final int STEPS = 64;
 
   private final ClientMemory clients;
@@ -24,7 +27,7 @@ public final class HeapShares {
   // Written by the lane that publishes states, and read by the threads that charge clients.
   private volatile long stateBytes;
 
-  /** Takes over the limit of {@code clients}; the present one is the maximum. */
+  /** Takes control of the limit of {@code clients}. Its current limit becomes the maximum. */
   public HeapShares(ClientMemory clients, ValueCache cache) {
     this.clients = clients;
     this.cache = cache;

@@ -96,7 +96,7 @@ public final class MemoryAdmission {
     return own;
   }
 
-  /** About the most that an operation adds to the key index, apart from deletions. */
+  /** An estimate of the most bytes that an operation adds to the key index, ignoring deletions. */
   public static long cost(Operation operation) {
     return switch (operation) {
       case PutRequest put -> KeyIndex.bytesOfKey(put.key().length()) * (put.lease() == 0 ? 1 : 2);
@@ -135,7 +135,10 @@ public final class MemoryAdmission {
     return false;
   }
 
-  /** Counts the cost of an admitted write until {@code outcome} completes, and returns that. */
+  /**
+   * Counts the cost of an admitted write until {@code outcome} completes, and returns {@code
+   * outcome}.
+   */
   public <R> CompletableFuture<R> inFlight(long cost, CompletableFuture<R> outcome) {
     if (cost > UNCOUNTED_BYTES_MAX) {
       inFlightBytes.add(cost);

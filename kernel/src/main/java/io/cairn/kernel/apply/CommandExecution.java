@@ -68,7 +68,7 @@ final class CommandExecution {
    * Executes {@code command} on the private key space and the registries.
    *
    * @param entry the command's entry; its index and term are known to every member
-   * @param mutations receives the rows to store beside the key space
+   * @param mutations receives the rows to store in addition to the key space
    * @return the result
    * @throws StoreException if the command is refused, in which case it has changed nothing
    */
@@ -213,7 +213,7 @@ final class CommandExecution {
   }
 
   /**
-   * A user that may attach a key to a lease could also end the lease, and so must be allowed to
+   * A user that may attach a key to a lease could also revoke the lease, and so must be allowed to
    * write its other keys.
    */
   private void refuseToAttach(AccessView access, Identity identity, Operation operation) {

@@ -11,7 +11,9 @@ import io.cairn.spi.metrics.MetricSink;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Measures and logs how long it takes to free what compactions have made unreadable. */
+/**
+ * Measures and logs how long it takes to free the records that compactions have made unreadable.
+ */
 @ThreadSafe
 final class CompactionMetrics {
   private static final double NANOS_PER_MILLI = 1e6;
@@ -23,7 +25,7 @@ final class CompactionMetrics {
   private final Histogram pauses = Histogram.doubling(NANOS_PER_MILLI, 0.5, 14);
   private final LongAdder freed = new LongAdder();
 
-  // Written by the compaction lane, read by the one that collects; a late value does no harm.
+  // Written by the compaction lane and read by the metrics collector. A stale value is harmless.
   private volatile long lastSeconds;
 
   CompactionMetrics(TimeSource time, EventLog log) {
@@ -35,7 +37,7 @@ final class CompactionMetrics {
     return time.nanos();
   }
 
-  /** Entries could not be applied since {@code begunNanos}, while a piece was freed. */
+  /** Records that freeing a piece has blocked applying since {@code begunNanos}. */
   void paused(long begunNanos) {
     pauses.record(time.nanos() - begunNanos);
   }

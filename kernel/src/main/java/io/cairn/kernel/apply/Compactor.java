@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Deletes the records that compaction has made unreadable, in pieces between batches of entries.
  *
  * <p>A piece delays applying for a fraction of a millisecond. On an idle member there is no pause
- * between pieces. While writes arrive, records are freed a quarter faster than they are written,
- * and no faster: freeing a record costs the engine about a tenth of what a put costs the whole
- * member, so a higher rate would slow writes, and this one suffices even if every write is followed
- * by a compaction. While a client waits for a physical compaction, records are freed at least as
- * fast as in etcd, and records that stay are skipped quickly. When the engine falls behind,
- * compaction waits for it.
+ * between pieces. While writes arrive, records are freed 25% faster than they are written, and no
+ * faster: freeing a record costs the engine about a tenth of what a put costs the whole member, so
+ * a higher rate would slow writes, and this one suffices even if every write is followed by a
+ * compaction. While a client waits for a physical compaction, records are freed at least as fast as
+ * in etcd, and records that stay are skipped quickly. When the engine falls behind, compaction
+ * waits for it.
  *
  * <p>A compact revision that is raised during a pass waits for the next pass over the index;
  * otherwise frequent compactions would keep any pass from reaching the end. Records that responses
@@ -45,7 +45,9 @@ public final class Compactor {
   /** The least number of records freed per pause, however few are written: 25 000 per second. */
   private static final long FREED_PER_PAUSE_MIN = 50;
 
-  /** The same while a client waits: 100 000 per second, etcd's rate with its standard settings. */
+  /**
+   * The minimum while a client waits: 100 000 per second, etcd's rate with its default settings.
+   */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
 
   /** Pieces between two pauses while a client waits, if the rate allows. */
@@ -57,7 +59,7 @@ public final class Compactor {
   /** The number of changes waiting for the engine at which compaction pauses. */
   private static final long QUEUED_MAX = 50_000;
 
-  /** The pause of a pass whose remaining records are all read by responses in progress. */
+  /** The pause when all remaining records of a pass are pinned by responses in progress. */
   private static final long PINNED_PAUSE_NANOS = 100_000_000;
 
   private record Waiter(long compactRevision, CompletableFuture<Void> done) {}
@@ -79,7 +81,7 @@ public final class Compactor {
   private boolean stopped;
   private int restarts;
 
-  // Compaction lane.
+  // Owned by the compaction lane.
   private @Nullable ReplicatedState machine;
   private AppliedCompaction.Witness witness = applied -> CompletableFuture.completedFuture(null);
 
@@ -97,7 +99,7 @@ public final class Compactor {
 
   private int restartsSeen;
 
-  /** When the pass under way began. */
+  /** When the current pass began. */
   private long begunNanos;
 
   private final CompactionMetrics metrics;
@@ -124,10 +126,10 @@ public final class Compactor {
   }
 
   /**
-   * Starts to compact {@code machine}, first up to the compact revision of the former run.
+   * Starts to compact {@code machine}, first up to the compact revision of the previous run.
    *
    * @param witness is notified of each compaction that is applied from now on, except for those
-   *     that a later one overtakes first
+   *     that a later one supersedes first
    */
   public void start(
       ReplicatedState machine, long recoveredFloor, AppliedCompaction.Witness witness) {
@@ -159,10 +161,11 @@ public final class Compactor {
   }
 
   /**
-   * Another state was installed: continues with the records to free in that one.
+   * Continues with the records of a newly installed snapshot.
    *
-   * @param compactedThere the compact revision up to which the other state is freed, -1 for none
-   * @param floorThere its compact revision
+   * @param compactedThere the revision up to which the snapshot's records have been freed, -1 for
+   *     none
+   * @param floorThere the snapshot's compact revision
    */
   void restart(long compactedThere, long floorThere) {
     List<Waiter> ready = new ArrayList<>();
@@ -205,7 +208,7 @@ public final class Compactor {
     return whenCompacted(target);
   }
 
-  /** Hands out what was counted. */
+  /** Reports the metrics. */
   public void collect(MetricSink sink) {
     metrics.collect(sink);
   }
@@ -227,7 +230,7 @@ public final class Compactor {
     AppliedCompaction latest;
     boolean awaited;
     synchronized (this) {
-      // A state that was installed meanwhile may need no freeing.
+      // A snapshot that was installed meanwhile may need no freeing.
       running = compacted < compactRevision;
       if (stopped || !running) {
         return;
@@ -295,8 +298,8 @@ public final class Compactor {
 
   /**
    * Whether nothing has been written for a while; otherwise adds to the records that may be freed.
-   * A single pause without writes proves little: where processors are scarce, writers are waiting
-   * for one just then.
+   * A single pause without writes proves little, because on a busy machine the writers may just be
+   * waiting for a CPU.
    */
   private boolean isAlone(ReplicatedState state, long freedMin) {
     long revision = state.revision();

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 public final class Compares {
   /**
-   * The most records that are read at a time. All members wait for them while they apply, and one
-   * look-up of several is much faster than several look-ups; but each may be very large.
+   * The most records that are read at a time. Applying waits for them on every member. One batched
+   * lookup is much faster than several single ones, but each record may be very large.
    */
   static final int READ_AT_ONCE = 16;
 
   /** Finds the records of revisions from the index. */
   @FunctionalInterface
   public interface Records {
-    /** Finds the records of the first {@code count} revisions, all of them. */
+    /** Fetches all records of the first {@code count} revisions. */
     void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
   }
 
@@ -85,7 +85,7 @@ public final class Compares {
     };
   }
 
-  /** Compares the values of the present key and of all that follow. */
+  /** Compares the values of the current key and of all that follow. */
   private boolean holdsForValues(Compare compare, IndexCursor keys) {
     long[] mains = new long[READ_AT_ONCE];
     int[] subs = new int[READ_AT_ONCE];

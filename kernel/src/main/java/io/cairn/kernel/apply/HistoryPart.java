@@ -15,8 +15,8 @@ import io.cairn.spi.store.KeyValueFormat;
 import java.util.function.BiConsumer;
 
 /**
- * Some consecutive revisions of the stored history, as recovery reads them into the index. The
- * index keeps the lease of the newest record of each key.
+ * A range of revisions of the stored history, which recovery loads into the index. The index keeps
+ * the lease of the newest record of each key.
  */
 @OnLane("the one that loads the part")
 final class HistoryPart {
@@ -32,7 +32,7 @@ final class HistoryPart {
   private final IndexLoader.Partition partition;
 
   /**
-   * The revisions from {@code from} to before {@code to}.
+   * Covers the revisions from {@code from}, inclusive, to {@code to}, exclusive.
    *
    * @param partition the number of the loader's partition that takes them
    */

@@ -48,20 +48,23 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("apply")
 public final class KeySpace {
-  /** Records read before memory is reserved for them: their sizes are known only then. */
+  /**
+   * The number of records that are read before memory is reserved, because only reading reveals
+   * their sizes.
+   */
   private static final int READ_AT_ONCE = 16;
 
   /**
-   * Bytes that a transaction may read without reserving memory: more than the usual limit of a
+   * Bytes that a transaction may read without reserving memory. This exceeds the usual limit of a
    * value, so that a failed compare-and-swap returns the current value however much memory other
    * requests hold.
    */
   private static final int READ_FREELY_BYTES = 2 << 20;
 
-  /** The memory of a record beside its bytes. */
+  /** The memory overhead of a record. */
   private static final int RECORD_BYTES = 40;
 
-  /** How many keys of a range are collected at a time, and how many bytes of large ones. */
+  /** The most keys of a range, and the most key bytes, that are collected at a time. */
   private static final int DELETED_AT_ONCE = 1000;
 
   private static final int DELETED_AT_ONCE_BYTES = 1 << 20;
@@ -74,7 +77,7 @@ public final class KeySpace {
   private long revision;
   private long compactRevision;
 
-  /** The compact revision before the present one. */
+  /** The previous compact revision. */
   private long formerCompactRevision;
 
   // The sub revision of the next change; 0 while the entry has changed nothing.
@@ -86,7 +89,7 @@ public final class KeySpace {
   private boolean complete = true;
   private long readFreely;
 
-  /** A part of the entry's records is in the engine, and may have left the recent log. */
+  /** Whether some of the entry's records are in the engine, and may have left the recent log. */
   private boolean flushedAhead;
 
   // Counted since the start of this process.
@@ -112,7 +115,7 @@ public final class KeySpace {
     this.compactRevision = compactRevision;
   }
 
-  /** Continues from another state, between two entries. */
+  /** Continues from an installed snapshot, between two entries. */
   void restart(IndexWriter writer, long atRevision, long atFloor) {
     InvariantViolation.check(nextSub == 0, "a state is installed between two entries");
     index = writer;
@@ -135,7 +138,9 @@ public final class KeySpace {
     return compactRevision;
   }
 
-  /** The one before it, if it was raised since this key space began or was restarted. */
+  /**
+   * The previous compact revision, if it was raised since this key space was created or restarted.
+   */
   long formerCompactRevision() {
     return formerCompactRevision;
   }
@@ -153,7 +158,7 @@ public final class KeySpace {
   }
 
   /**
-   * Ends the entry; its revision is used up if it has changed anything.
+   * Ends the entry; its revision is consumed if it has changed anything.
    *
    * @return whether there was memory for all reads of its response
    */
@@ -273,7 +278,7 @@ public final class KeySpace {
           InvariantViolation.check(delete(key), "a key that was found can be deleted");
         }
         deleted += keys.size();
-        // The last one is not found again.
+        // The last key has been deleted, so the scan does not find it again.
         keys = firstKeys(new KeyRange(keys.getLast(), range.end()));
       }
     }
@@ -300,8 +305,8 @@ public final class KeySpace {
   }
 
   /**
-   * Deletes the keys attached to a lease, in byte order: some at a time, as those of a range,
-   * because a lease may have more keys than fit into the heap.
+   * Deletes the keys attached to a lease, in byte order. It works in batches, because a lease may
+   * have more keys than fit into the heap.
    */
   void deleteLeased(long lease) {
     int atOnce = Scale.count(DELETED_AT_ONCE);
@@ -456,7 +461,7 @@ public final class KeySpace {
         .add(putBytes);
   }
 
-  /** Makes headers for a revision. */
+  /** Creates response headers for a revision. */
   @FunctionalInterface
   interface HeaderSource {
     ResponseHeader of(long revision);

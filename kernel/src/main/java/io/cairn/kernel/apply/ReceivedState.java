@@ -4,11 +4,12 @@ package io.cairn.kernel.apply;
 import io.cairn.kernel.state.StateStore;
 
 /**
- * A complete state received from another member, durable beside the current one.
+ * A complete snapshot from another member. It is durable alongside the current state.
  *
- * @param store holds it
+ * @param store the store that holds the snapshot
  * @param point its position in the log
- * @param registries its registries; access control is read from the store when it is installed
+ * @param registries its registries; access control is read from the store when the snapshot is
+ *     installed
  */
 public record ReceivedState(
     StateStore store, Recovery.Recovered point, ReplicatedState.Registries registries) {}

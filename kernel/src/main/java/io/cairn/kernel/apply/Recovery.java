@@ -86,12 +86,12 @@ public final class Recovery {
 
   /**
    * Reads some records while others are still written to the engine, so that {@link #run} has less
-   * to do. Only without lanes, and only if records are written in order and never removed, so that
-   * nothing before {@code until} changes any more. In the end, no record may lie beyond the
-   * revision that the engine holds.
+   * to do. It may be used only without lanes, and only if records are written in order and never
+   * removed, so that nothing before {@code until} changes any more. In the end, no record may lie
+   * beyond the revision that the engine holds.
    *
    * @param bytesMax the most bytes to read, but at least one record; the next call continues
-   * @param witness that of {@link #run(BiConsumer)}
+   * @param witness the same witness as for {@link #run(BiConsumer)}
    */
   public void readAhead(Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {
     InvariantViolation.check(lanes.isEmpty(), "one lane reads ahead");

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine: applies entries to the private key space and the registries, publishes the new
- * state, passes the changes to the flusher, and then answers the proposals.
+ * state, passes the changes to the flusher, and then completes the proposals.
  *
  * <p>The apply lane owns everything that it changes. Physical compaction, which trims the private
  * index between two batches, is the only other writer; a lock keeps the two apart ({@link #trim}).
@@ -56,11 +56,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState implements StateMachine {
   /**
    * The fail point at which a command of this member is decoded from its bytes although the decoded
-   * form is at hand.
+   * form is available.
    */
   public static final String DECODE_AGAIN = "apply.decode-again";
 
-  /** The registries that applying reads and changes beside the key space. */
+  /** The registries that applying reads and changes in addition to the key space. */
   public record Registries(
       LeaseRegistry leases, MemberRegistry members, AlarmRegistry alarms, AccessControl access) {
 
@@ -204,9 +204,9 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /**
-   * Replaces the current state by a received one (C15). Readers see one or the other, because all
-   * of it becomes visible with the published state: keys, recent records and engine. The former
-   * store is retired; the caller closes it after its last use.
+   * Replaces the current state by a received snapshot (C15). Readers see either the old or the new
+   * state, because all of it becomes visible with the published state: keys, recent records and
+   * engine. The former store is retired; the caller closes it after its last use.
    *
    * @return the former store
    */
@@ -284,8 +284,8 @@ public final class ReplicatedState implements StateMachine {
   /**
    * Trims a piece of the index and passes the deletions to the flusher. Not on the apply lane.
    *
-   * @return whether there is more to do, which is also the case after another state was installed;
-   *     if there is not, the compact revision is recorded as compacted
+   * @return whether there is more to do, which is also the case after a snapshot was installed; if
+   *     there is not, the compact revision is recorded as compacted
    */
   synchronized boolean trim(IndexCompaction compaction, int records) {
     if (!isTrimming(compaction)) {

@@ -6,12 +6,12 @@ import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 
-/** Sends states to other members and receives them. */
+/** Sends snapshots to other members and receives them. */
 @OnLane("snapshot")
 public interface Snapshots {
-  /** Starts to send the published state, from the position {@code resumeFrom}. */
+  /** Starts to send a snapshot of the published state, from the position {@code resumeFrom}. */
   SnapshotSource send(Bytes resumeFrom);
 
-  /** Starts to receive a state, to be installed in {@code machine}. */
+  /** Starts to receive a snapshot, to be installed in {@code machine}. */
   SnapshotSink receive(ReplicatedState machine);
 }

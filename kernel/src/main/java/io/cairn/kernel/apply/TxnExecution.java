@@ -61,7 +61,7 @@ final class TxnExecution {
     return new Path(succeeded, operations, nested);
   }
 
-  /** Checks the operations in their order; the first mistake is reported, as in etcd. */
+  /** Checks the operations in their order; the first error is reported, as in etcd. */
   private void check(Path path) {
     int nested = 0;
     for (Operation operation : path.operations()) {

@@ -10,7 +10,7 @@ import java.io.IOException;
 public final class BackupException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Says why. */
+  /** Creates an exception whose message gives the reason. */
   public BackupException(String message) {
     super(message);
   }

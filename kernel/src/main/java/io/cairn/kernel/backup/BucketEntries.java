@@ -86,12 +86,12 @@ public final class BucketEntries {
     present = entry;
   }
 
-  /** The key of the present entry. */
+  /** The key of the current entry. */
   public Bytes key() {
     return present().key();
   }
 
-  /** The value of the present entry. */
+  /** The value of the current entry. */
   public Bytes value() {
     return present().value();
   }

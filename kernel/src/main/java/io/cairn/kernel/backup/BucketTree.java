@@ -54,7 +54,7 @@ final class BucketTree {
     leafBytes += size;
   }
 
-  /** Writes what is pending; returns the page of the root, 0 if there was no entry. */
+  /** Writes the pending pages. Returns the root's page number, or 0 if there was no entry. */
   long finish() {
     if (!keys.isEmpty()) {
       writeLeaf();
@@ -69,13 +69,13 @@ final class BucketTree {
     return 0;
   }
 
-  /** The number behind the last page written. */
+  /** The page number after the last page written. */
   long nextPage() {
     return nextPage;
   }
 
   private void writeLeaf() {
-    // Of its own, since it is kept for long: an engine's key can be a slice of a large array.
+    // Copy the key: it is kept for long, and an engine's key can be a slice of a large array.
     Child leaf = new Child(keys.getFirst().compact(), nextPage);
     nextPage += Pages.writeLeaf(out, nextPage, keys, values);
     keys.clear();

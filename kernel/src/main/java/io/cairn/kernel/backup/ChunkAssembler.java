@@ -68,7 +68,7 @@ final class ChunkAssembler implements PageOutput {
     return ready.poll();
   }
 
-  /** The digest of all chunks; once, at the end. */
+  /** The digest of all chunks. Call it once, at the end. */
   Bytes digest() {
     return Bytes.of(digest.digest());
   }

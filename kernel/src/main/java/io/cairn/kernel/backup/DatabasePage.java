@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A leaf or a branch of a database that is read. Its content is untrusted: every distance and
- * length is checked against the page, and every page number against the database.
+ * A leaf or a branch of a database that is read. Its content is untrusted: every offset and length
+ * is checked against the page, and every page number against the database.
  *
  * <p>The elements are held in memory, with as much of the page as fits into {@link #HELD_BYTES};
  * keys and values beyond that are read on demand. So a page that claims to be huge costs no memory.
@@ -17,7 +17,8 @@ import java.nio.ByteOrder;
 @OnLane("caller")
 final class DatabasePage {
   /**
-   * The largest key and value together: more than a member accepts, and small enough for the heap.
+   * The limit on a key and its value together. It exceeds what a member accepts, and fits into the
+   * heap.
    */
   static final int ENTRY_BYTES_MAX = 32 << 20;
 
@@ -91,7 +92,7 @@ final class DatabasePage {
     return new DatabasePage(database, at, where, bytes, held, branch);
   }
 
-  /** The inline leaf of a small bucket, behind the root's number in the bucket's value. */
+  /** The inline leaf of a small bucket. It follows the root's number in the bucket's value. */
   static DatabasePage inline(DatabaseReader database, String where, Bytes page) throws IOException {
     ByteBuffer held = page.asByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
     if (held.remaining() < Pages.HEADER_BYTES || held.getShort(8) != Pages.LEAF) {
@@ -113,7 +114,7 @@ final class DatabasePage {
     return held.getLong(element(i) + 8);
   }
 
-  /** An entry of a leaf, in arrays of its own. */
+  /** An entry of a leaf, copied into new arrays. */
   Entry entry(int i) throws IOException {
     int element = element(i);
     int flags = held.getInt(element);

@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 @OnLane("caller")
 public final class DatabaseReader {
   /**
-   * The digest behind a saved snapshot. It is recognised by the size, because databases are
-   * multiples of 512 bytes.
+   * The size of the digest at the end of a saved snapshot. The digest is detected from the file
+   * size, because databases are multiples of 512 bytes.
    */
   private static final int DIGEST_BYTES = 32;
 
@@ -42,7 +42,7 @@ public final class DatabaseReader {
 
   private final DatabaseBytes file;
 
-  /** Without the digest. */
+  /** The size of the file without the digest. */
   private final long contentBytes;
 
   private final Pages.Meta meta;
@@ -176,7 +176,8 @@ public final class DatabaseReader {
   /** The valid meta page of the later transaction. */
   private static Pages.Meta newest(DatabaseBytes file, long content) throws IOException {
     List<Pages.Meta> valid = new ArrayList<>();
-    // The second meta page follows the first by one page, whose size only the first contains.
+    // The second meta page is one page after the first. Only the first has the page size, so try
+    // all sizes.
     for (long at = 0; at <= PAGE_BYTES_MAX; at = Math.max(PAGE_BYTES_MIN, at * 2)) {
       if (at + Pages.HEADER_BYTES + Pages.META_BYTES <= content) {
         ByteBuffer page = read(file, at, Pages.HEADER_BYTES + Pages.META_BYTES);

@@ -21,9 +21,8 @@ import java.util.function.Function;
 /**
  * Streams a backup to a client.
  *
- * <p>All work runs on a lane that may read from the engine, in steps of about a quarter of a
- * mebibyte, so that other tasks of the lane can run in between. Chunks are produced only on
- * request.
+ * <p>All work runs on a lane that may read from the engine, in steps of about 256 KiB, so that
+ * other tasks of the lane can run in between. Chunks are produced only on request.
  */
 @ThreadSafe
 public final class DatabaseStream implements BackupStream {

@@ -58,7 +58,7 @@ final class DatabaseWriter implements AutoCloseable {
         tree = new BucketTree(measured ? out : PageOutput.NONE, nextPage);
         entries = sources.get(buckets.size()).entries().get();
       } else if (from.next()) {
-        // Once: each call copies the entry, and most check it.
+        // Call each accessor once: every call copies the entry, and most also verify it.
         Bytes key = from.key();
         Bytes value = from.value();
         into.add(key, value);

@@ -13,7 +13,7 @@ interface PageOutput {
 
         @Override
         public void zeros(long count) {
-          // As above.
+          // The caller only counts pages.
         }
       };
 

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A page is 4096 bytes, or a multiple for one that does not fit ("overflow" counts the
  * additional ones). It begins with its number (8 bytes), its type (2), how many elements it has (2)
  * and the overflow (4). Pages 0 and 1 are meta pages; the valid one with the higher transaction
- * number counts. A leaf has one element of 16 bytes per entry (flags, distance from the element to
+ * number counts. A leaf has one element of 16 bytes per entry (flags, offset from the element to
  * the key, length of key, length of value; 4 bytes each), then keys and values. A branch has one
- * element of 16 bytes per child (distance to the key, length of key, 4 bytes each; page number, 8),
+ * element of 16 bytes per child (offset of the key, length of key, 4 bytes each; page number, 8),
  * then the keys, each the first of its child.
  *
  * <p>The entries of the root are the buckets, marked by flag 1: name to page number of the bucket's
  * own root and a sequence number (8 bytes each). A bucket whose root is 0 has its page inline,
- * behind these 16 bytes.
+ * after these 16 bytes.
  */
 final class Pages {
   static final int PAGE_BYTES = 4096;
@@ -47,7 +47,7 @@ final class Pages {
   static final int ROOT_PAGE = 3;
   static final int FIRST_BUCKET_PAGE = 4;
 
-  /** bbolt writes the next transaction's meta to the page of its number's parity. */
+  /** bbolt chooses the meta page of the next transaction by the parity of its number. */
   private static final long TRANSACTION = 2;
 
   private Pages() {}
@@ -62,7 +62,7 @@ final class Pages {
    * The content of a meta page.
    *
    * @param root the page of the root
-   * @param end the number behind the last page
+   * @param end the number after the last page
    * @param transaction the number of the transaction that wrote it
    */
   record Meta(int pageBytes, long root, long end, long transaction) {}
@@ -72,7 +72,7 @@ final class Pages {
     return (bytes + PAGE_BYTES - 1) / PAGE_BYTES;
   }
 
-  /** Writes the pages before the first bucket; {@code end} is the number behind the last page. */
+  /** Writes the pages before the first bucket; {@code end} is the number after the last page. */
   static void writeFront(PageOutput out, List<Bucket> buckets, long end) {
     writeMeta(out, 0, TRANSACTION, end);
     writeMeta(out, 1, TRANSACTION - 1, end);
@@ -102,7 +102,7 @@ final class Pages {
     return whole ? new Meta(in.getInt(8), in.getLong(16), in.getLong(40), in.getLong(48)) : null;
   }
 
-  /** A leaf without entries, as it stands in an empty bucket. */
+  /** A leaf without entries, as stored in an empty bucket. */
   static Bytes emptyLeaf() {
     ByteBuffer leaf = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     header(leaf, 0, LEAF, 0, 0);
@@ -129,7 +129,7 @@ final class Pages {
     write(out, page);
   }
 
-  /** The size of a leaf with no entries yet; each adds an element, its key and its value. */
+  /** The bytes that an entry adds to a leaf: an element, its key and its value. */
   static long leafBytes(Bytes key, Bytes value) {
     return (long) ELEMENT_BYTES + key.length() + value.length();
   }

@@ -61,7 +61,7 @@ public final class AttributesPublisher {
   }
 
   /**
-   * Begins.
+   * Starts publishing.
    *
    * @return completes when the cluster has applied the attributes, which shows that this member can
    *     serve

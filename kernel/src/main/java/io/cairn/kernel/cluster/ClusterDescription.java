@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The description of the cluster that a member returns to every client of its peer URL, above all
- * to a member that is about to join and does not know the ids yet.
+ * The description of the cluster that a member returns to every client of its peer URL, mainly to a
+ * member that is about to join and does not know the ids yet.
  *
  * <p>A protobuf message with 1 the layout's version, 2 cluster id, 3 member (repeated: 1 id, 2
  * {@link MemberFormat}), 4 former member's id (repeated), 5 the version that the cluster has agreed
- * on, 6 the id of the answering member, 7 the feature level. Unknown fields are skipped.
+ * on, 6 the id of the responding member, 7 the feature level. Unknown fields are skipped.
  *
  * @param clusterId the cluster
- * @param memberId the answering member
+ * @param memberId the responding member
  * @param membership its registry, as of its last applied entry
  */
 public record ClusterDescription(long clusterId, long memberId, Membership membership) {

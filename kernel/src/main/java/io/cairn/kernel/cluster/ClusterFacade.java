@@ -141,7 +141,7 @@ public final class ClusterFacade implements ClusterService {
     return administer(caller, () -> leaderForwarder.run(caller, new Promoting(caller, id)));
   }
 
-  /** Answers a request that another member forwards to this one as the leader. */
+  /** Serves a request that another member forwards to this one as the leader. */
   public CompletionStage<PeerAnswer> answer(PeerRequest.Promote request) {
     return leads()
         ? promoteHere(Caller.LOCAL, request.member())
@@ -192,7 +192,7 @@ public final class ClusterFacade implements ClusterService {
     return promotion;
   }
 
-  /** Hands out what was counted. */
+  /** Reports the metrics. */
   public void collect(MetricSink sink) {
     metrics.collect(sink);
   }

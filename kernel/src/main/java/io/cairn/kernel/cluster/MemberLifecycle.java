@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs the background tasks of membership: it passes peer URLs to the network, publishes this
- * member's attributes, answers requests for the description of the cluster, agrees on versions
- * while it leads, and detects that this member has been removed.
+ * member's attributes, serves requests for the description of the cluster, agrees on versions while
+ * it leads, and detects that this member has been removed.
  */
 @ThreadSafe
 public final class MemberLifecycle {
@@ -27,7 +27,7 @@ public final class MemberLifecycle {
   private final VersionAgreement agreement;
 
   /**
-   * Starts to answer requests for the description of the cluster; the registry must have been
+   * Starts to serve requests for the description of the cluster; the registry must have been
    * recovered.
    */
   public MemberLifecycle(ServiceContext context, MemberRegistry members, PeerNetwork network) {
@@ -74,14 +74,14 @@ public final class MemberLifecycle {
             .encode());
   }
 
-  /** Passes the recovered peer URLs to the network; before consensus starts. */
+  /** Passes the recovered peer URLs to the network. Call it before consensus starts. */
   public void prepare() {
     reach.start(members.membership(), context.options().cluster().joinedMembers());
     removalDetector.start();
   }
 
   /**
-   * Starts the tasks; after consensus has started.
+   * Starts the tasks. Call it after consensus has started.
    *
    * @return completes, on a lane, when this member's attributes have been published
    */

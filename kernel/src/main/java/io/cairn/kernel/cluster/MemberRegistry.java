@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated registry of members.
  *
- * <p>Owned by the apply lane: every method that changes it runs there and adds what must be stored
- * to the caller's list, to be committed together with the applied index. Its decisions depend only
- * on the entry and on earlier entries. Any thread may call {@link #membership}.
+ * <p>Owned by the apply lane: every method that changes it runs there and adds the mutations to the
+ * caller's list, to be committed together with the applied index. Its decisions depend only on the
+ * entry and on earlier entries. Any thread may call {@link #membership}.
  *
  * <p>In its table a member is stored under {@code m} and its id (8 bytes, big endian), a removed
  * one under {@code r} and its id with an empty value, and its published release under {@code a} and
@@ -88,7 +88,7 @@ public final class MemberRegistry {
     become(read);
   }
 
-  /** Takes over the content of {@code other}, when a received state is installed. */
+  /** Takes over the content of {@code other}, when a snapshot is installed. */
   public void become(MemberRegistry other) {
     requireKnown(other.membership.level());
     become(other.membership);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * The members and versions of the cluster after one entry.
  *
  * @param members all members, ascending by unsigned id
- * @param removed the ids of removed members, likewise; ids are never reused
+ * @param removed the ids of removed members, in the same order; ids are never reused
  * @param clusterVersion the version that the members have agreed on, empty before that
  * @param downgradeTarget the target version of a running downgrade, empty if there is none
  * @param releases the releases that the members have published, ascending by member
@@ -34,7 +34,7 @@ public record Membership(
    */
   public record Release(long member, String version, int level) {}
 
-  /** Before the first member. */
+  /** The membership before the first member is added. */
   public static final Membership EMPTY = new Membership(List.of(), List.of(), "", "");
 
   /** Sorts both lists. */

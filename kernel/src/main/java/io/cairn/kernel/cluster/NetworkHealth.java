@@ -11,7 +11,7 @@ public final class NetworkHealth implements PeerHealth {
   private final PeerNetwork network;
   private final Consensus consensus;
 
-  /** Reads from both. */
+  /** Reads connections from the network and progress from consensus. */
   public NetworkHealth(PeerNetwork network, Consensus consensus) {
     this.network = network;
     this.consensus = consensus;

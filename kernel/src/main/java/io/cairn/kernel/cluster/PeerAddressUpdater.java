@@ -21,7 +21,7 @@ public final class PeerAddressUpdater implements MemberRegistry.Listener {
     this.self = self;
   }
 
-  /** Starts with the recovered members; before the registry changes. */
+  /** Starts with the recovered members. Call it before the registry changes. */
   public void start(Membership recovered, List<Member> joinedMembers) {
     if (recovered.members().isEmpty()) {
       reach(joinedMembers);

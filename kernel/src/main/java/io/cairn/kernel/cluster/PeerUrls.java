@@ -10,7 +10,7 @@ import java.util.Optional;
  * Validates the peer URLs of a member: {@code http} or {@code https} with host and port and no
  * path, or {@code unix} or {@code unixs} with anything. A user name, a query and a fragment have no
  * meaning here, but are accepted as in etcd. An empty {@code unix://}, which etcd accepts too, is
- * refused: it names no place where the member could be reached.
+ * refused: it is not an address.
  */
 final class PeerUrls {
   /** The limit on all URLs of one member together, which every member keeps in memory. */
@@ -19,7 +19,7 @@ final class PeerUrls {
   private PeerUrls() {}
 
   /**
-   * The URLs without surrounding blanks, schemes in lower case, in order; empty if the list is
+   * The URLs without surrounding white space, schemes in lower case, in order; empty if the list is
    * empty or too long, or a URL is malformed.
    */
   static Optional<List<String>> parse(List<String> urls) {
@@ -43,7 +43,7 @@ final class PeerUrls {
     return parsed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(parsed));
   }
 
-  /** Whether {@code rest}, from the colon on, is what may follow the scheme. */
+  /** Whether {@code rest}, from the colon on, may follow the scheme. */
   private static boolean isWellFormed(String scheme, String rest) {
     return switch (scheme) {
       case "http", "https" -> rest.startsWith("://") && isAuthority(rest.substring(3));

@@ -10,12 +10,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the learners to which this member, as the leader, has given a vote, or refused one. */
+/** Counts the successful and the refused promotions of learners while this member leads. */
 @ThreadSafe
 final class PromotionMetrics {
   private final LongAdder successes = new LongAdder();
 
-  /** By reason, of which there are few. */
+  /** Failures by reason. There are only a few reasons. */
   private final Map<String, LongAdder> failures = new ConcurrentSkipListMap<>();
 
   void promoted(@Nullable Throwable failure) {

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 @ThreadSafe
 public final class RemovalDetector implements MemberRegistry.Listener {
   /**
-   * The time that a member keeps running after applying its removal, so that the others learn that
-   * it did.
+   * How long a member keeps running after applying its removal, so that the others learn that it
+   * did.
    */
   private static final long LINGER_NANOS = 1_000_000_000;
 
@@ -30,7 +30,10 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   private final Scheduler scheduler;
   private final Lane lane;
 
-  /** The time that a member without a leader waits before it asks, and for each response. */
+  /**
+   * How long a member without a leader waits before it asks the others, and the timeout of each
+   * request.
+   */
   private final long askAfterNanos;
 
   private final CompletableFuture<Void> departed = new CompletableFuture<>();

@@ -37,7 +37,7 @@ public final class VersionAgreement {
   /**
    * Checks on {@code lane} after each change of the leader or of the members.
    *
-   * @param unaskedLevel the newest feature level that it raises the cluster to
+   * @param unaskedLevel the newest feature level to which the cluster is raised automatically
    */
   public VersionAgreement(
       MemberRegistry members,

@@ -13,8 +13,8 @@ import io.cairn.spi.store.WireCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of commands about users and roles, with etcd's numbers. A hash or fingerprint has a
- * field of its own, and never uses that of the password.
+ * The messages of commands about users and roles, with etcd's field numbers. A hash or fingerprint
+ * has a separate field, and never uses the password field.
  */
 final class AuthBodies {
   private static final int ENABLE = 1000;

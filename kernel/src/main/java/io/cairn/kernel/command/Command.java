@@ -49,8 +49,8 @@ public sealed interface Command<R> {
    * @param decidedInTerm the term in which a leader found the lease expired; the command has no
    *     effect in any other term, because a new leader restarts the TTL of all leases. 0 for a
    *     client's request
-   * @param grantIndex the entry that granted the expired lease, since another lease may have the
-   *     same id by now. 0 for a client's request, which concerns any lease of that id
+   * @param grantIndex the entry that granted the expired lease, since another lease may have reused
+   *     the id. 0 for a client's request, which concerns any lease of that id
    */
   record LeaseRevoke(long id, long decidedInTerm, long grantIndex)
       implements Command<HeaderResult> {
@@ -99,11 +99,11 @@ public sealed interface Command<R> {
   /**
    * Changes users and roles, or issues a token.
    *
-   * @param request with a hash or fingerprint in the place of a password
+   * @param request with a hash or fingerprint in place of a password
    */
   record Auth(AuthRequest request) implements Command<AuthResult> {}
 
-  /** Fixes the version that the cluster has agreed on. */
+  /** Records the version that the cluster has agreed on. */
   record ClusterVersion(String version) implements Command<HeaderResult> {}
 
   /**

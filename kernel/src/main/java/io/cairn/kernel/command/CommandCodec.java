@@ -38,7 +38,7 @@ public final class CommandCodec {
   }
 
   /**
-   * Encodes an envelope into an array of its own.
+   * Encodes an envelope into a new array.
    *
    * @throws ArithmeticException if it would be larger than an array can be
    */

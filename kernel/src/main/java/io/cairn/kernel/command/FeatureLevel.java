@@ -18,7 +18,8 @@ public final class FeatureLevel {
   public static final int ACCESS_CONTROL = 2;
 
   /**
-   * Callers whose credentials grant roles. A cluster goes on to this level with the first of them.
+   * Callers whose credentials grant roles. A cluster switches to this level with the first such
+   * caller.
    */
   public static final int CREDENTIAL_ROLES = 3;
 

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces the engine of a stopped member by one of another backend.
  *
- * <p>The new engine is built in the next folder, and put in use by these steps, each durable before
- * the next begins:
+ * <p>The new engine is built in the next directory, and put in use by these steps, each durable
+ * before the next begins:
  *
  * <table>
- *   <caption>What a crash between two steps leaves</caption>
- *   <tr><th>step</th><th>after a crash behind it</th></tr>
- *   <tr><td>{@code engine-<n>.migrating} is written, then the folder is made and filled</td>
- *       <td>the old engine is in use; the next start and the next exchange remove the folder</td></tr>
+ *   <caption>The state after a crash between two steps</caption>
+ *   <tr><th>step</th><th>after a crash that follows it</th></tr>
+ *   <tr><td>{@code engine-<n>.migrating} is written, then the directory is created and filled</td>
+ *       <td>the old engine is in use; the next start and the next exchange remove the directory</td></tr>
  *   <tr><td>CURRENT names the new engine and its backend</td>
  *       <td>the directory belongs to the new backend; the next start or exchange completes the steps</td></tr>
- *   <tr><td>FORMAT names the new backend</td><td>the same</td></tr>
- *   <tr><td>CURRENT names the new engine alone</td><td>the same</td></tr>
+ *   <tr><td>FORMAT names the new backend</td><td>as in the previous row</td></tr>
+ *   <tr><td>CURRENT names the new engine alone</td><td>as in the previous row</td></tr>
  *   <tr><td>the old engine and {@code .migrating} are removed</td><td>nothing is left</td></tr>
  * </table>
  *
@@ -58,16 +58,16 @@ public final class EngineExchange {
     return current.backend();
   }
 
-  /** The folder of the engine in use. */
+  /** The directory of the engine in use. */
   public String current() throws IOException {
     return EngineListing.folder(listing.readCurrent().number());
   }
 
   /**
-   * Creates the empty folder of the next engine, and removes the remains of earlier attempts. That
-   * includes a partly received state, which the member will receive again.
+   * Creates the empty directory of the next engine, and removes the remains of earlier attempts.
+   * That includes a partly received snapshot, which the member will receive again.
    *
-   * @throws IllegalStateException if a received state is complete but not in use yet
+   * @throws IllegalStateException if a received snapshot is complete but not in use yet
    */
   public String begin() throws IOException {
     long current = listing.readCurrent().number();
@@ -100,7 +100,7 @@ public final class EngineExchange {
    */
   public void complete(String backend) throws IOException {
     InvariantViolation.check(next != NONE, "an exchange is completed after it was begun");
-    // The engine has synced its own files; this sync only makes sure, at no cost.
+    // The engine has synced its own files; this sync is a cheap precaution.
     disk.syncDirectory(EngineListing.folder(next));
     EngineListing.Current exchanged = new EngineListing.Current(next, backend);
     listing.replaceCurrent(exchanged);

@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The folders {@code member/engine-<n>}, of which {@code member/CURRENT} names the one in use.
+ * The directories {@code member/engine-<n>}, of which {@code member/CURRENT} names the one in use.
  *
- * <p>A file {@code member/engine-<n>.complete} beside a folder means that its engine holds a
- * complete received state; it contains the index of that state. It is written, synced and renamed
- * after the engine's barrier and before the log records that the state is installed. So at a start:
+ * <p>A file {@code member/engine-<n>.complete} next to a directory means that its engine holds a
+ * complete snapshot; it contains the index of that snapshot. It is written, synced and renamed
+ * after the engine's barrier and before the log records that the snapshot is installed. So at a
+ * start:
  *
  * <table>
- *   <caption>An engine beside the one in use</caption>
+ *   <caption>An engine other than the one in use</caption>
  *   <tr><th>complete</th><th>log has recorded its entry</th><th>then</th></tr>
  *   <tr><td>no</td><td>no</td><td>its transfer was interrupted, and may be resumed</td></tr>
  *   <tr><td>yes</td><td>no</td><td>it was never installed, and is removed</td></tr>
@@ -32,12 +33,13 @@ import java.util.function.LongSupplier;
  * remains of an {@link EngineExchange} that was not completed.
  *
  * <p><b>Threads.</b> {@link #open} at start; then as {@link EngineHome} says. The apply lane and
- * the snapshot lane take turns: a switch follows a completion, and the next transfer a switch.
+ * the snapshot lane take turns: a switch follows a completion, and the next transfer follows a
+ * switch.
  */
 public final class EngineFolders implements EngineHome {
   private static final long NONE = 0;
 
-  /** Opens the engine in a folder that exists. */
+  /** Opens the engine in a directory that exists. */
   @FunctionalInterface
   public interface Opener {
     /** Opens the engine in {@code folder}, a path on the disk. */
@@ -49,14 +51,14 @@ public final class EngineFolders implements EngineHome {
   private final Opener opener;
   private final LongSupplier recorded;
 
-  // Passed from the snapshot lane to the apply lane and back with the state that is installed.
+  // Passed from the snapshot lane to the apply lane and back with the snapshot that is installed.
   private volatile long current;
   private volatile long next;
 
   /**
-   * The folders on {@code disk}, whose member has been created.
+   * The directories on {@code disk}, whose member has been created.
    *
-   * @param recorded the index behind which the log begins, which is the index of the last state
+   * @param recorded the index after which the log begins, which is the index of the last snapshot
    *     that the log has recorded as installed; called at the start if there is a complete engine
    */
   public EngineFolders(Disk disk, Opener opener, LongSupplier recorded) {
@@ -94,7 +96,7 @@ public final class EngineFolders implements EngineHome {
     return opener.open(listing.make(current));
   }
 
-  /** The folder of the engine in use. */
+  /** The directory of the engine in use. */
   public String current() {
     return folder(current);
   }

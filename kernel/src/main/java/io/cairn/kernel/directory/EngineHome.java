@@ -5,12 +5,11 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageEngine;
 
 /**
- * The engines of a member: the one in use, and beside it the next one while a state is being
- * received.
+ * The engines of a member: the one in use, and the next one while a snapshot is being received.
  *
- * <p><b>Threads.</b> One at a time: the snapshot lane, or one that removes remains between two
- * transfers; {@link #switchToNext} is called on the apply lane, and its result on any lane that may
- * block. <b>Blocking.</b> Every method may wait for the medium. <b>Failure.</b> {@link
+ * <p><b>Threads.</b> One at a time: the snapshot lane, or one that cleans up between two transfers;
+ * {@link #switchToNext} is called on the apply lane, and its result on any lane that may block.
+ * <b>Blocking.</b> Every method may wait for the disk. <b>Failure.</b> {@link
  * io.cairn.spi.storage.StorageException}.
  */
 @OnLane("snapshot")
@@ -24,11 +23,11 @@ public interface EngineHome {
   /** Removes the next engine, which is closed, if there is one. */
   void discardNext();
 
-  /** The bytes that engines may still take. */
+  /** The free disk space that is available to engines. */
   long freeBytes();
 
   /**
-   * Records durably that the next engine holds the complete state after the entry {@code
+   * Records durably that the next engine holds the complete snapshot up to the entry {@code
    * appliedIndex}; call it after a barrier. From now on a start uses that engine if the log has
    * recorded the same index.
    */

@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the engines in {@code member}: their folders, the files beside them, and CURRENT. */
+/** Lists the engines in {@code member}: their directories, their marker files, and CURRENT. */
 @ThreadSafe
 final class EngineListing {
-  /** The suffix of the file that marks a received state as complete. */
+  /** The suffix of the file that marks a received snapshot as complete. */
   static final String COMPLETE = ".complete";
 
-  /** The suffix of the file that marks a folder of another backend than the member's. */
+  /** The suffix of the file that marks a directory of a backend other than the member's. */
   static final String MIGRATING = ".migrating";
 
-  /** The suffix of the folder itself. */
+  /** The suffix of the directory itself. */
   static final String FOLDER = "";
 
   private static final String CURRENT = MemberDirectory.MEMBER + "/CURRENT";
@@ -81,7 +81,7 @@ final class EngineListing {
     return numbers;
   }
 
-  /** Creates the folder of an engine and returns its path. */
+  /** Creates the directory of an engine and returns its path. */
   String make(long number) throws IOException {
     disk.createDirectories(folder(number));
     sync();
@@ -93,7 +93,7 @@ final class EngineListing {
     sync();
   }
 
-  /** Removes what interrupted state transfers have left beside the engine in use. */
+  /** Removes the engines that interrupted snapshot transfers have left. */
   void removeUnfinished(long current) throws IOException {
     List<Long> kept = new ArrayList<>(list(COMPLETE));
     kept.addAll(list(MIGRATING));
@@ -110,7 +110,7 @@ final class EngineListing {
       if (number > current) {
         removeFolder(number);
       }
-      // Last, so that a folder of the wrong backend never exists without this mark.
+      // Remove the marker last, so that a directory of the wrong backend never exists without it.
       disk.remove(folder(number) + MIGRATING);
     }
   }
@@ -119,7 +119,7 @@ final class EngineListing {
     disk.syncDirectory(MemberDirectory.MEMBER);
   }
 
-  /** Removes a file, or a folder with everything in it. */
+  /** Removes a file, or a directory with everything in it. */
   void remove(String path) throws IOException {
     for (String name : disk.list(path)) {
       remove(path + "/" + name);

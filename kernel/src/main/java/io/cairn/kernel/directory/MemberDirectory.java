@@ -11,31 +11,31 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The folder {@code member} of a data directory.
+ * The directory {@code member} of a data directory.
  *
  * <table>
  *   <caption>Its content</caption>
  *   <tr><td>{@code FORMAT}</td><td>the identity of the member; read before anything else, rewritten at each start</td></tr>
- *   <tr><td>{@code CURRENT}</td><td>the name of the engine's folder in use; during an {@link EngineExchange} also its backend, which then overrides the one in FORMAT</td></tr>
+ *   <tr><td>{@code CURRENT}</td><td>the name of the engine's directory in use; during an {@link EngineExchange} also its backend, which then overrides the one in FORMAT</td></tr>
  *   <tr><td>{@code engine-<n>}</td><td>a storage engine's files</td></tr>
- *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received state as complete; see {@link EngineFolders}</td></tr>
- *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the folder of a new backend; see {@link EngineExchange}</td></tr>
+ *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see {@link EngineFolders}</td></tr>
+ *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see {@link EngineExchange}</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
  *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see {@link NewDirectory}</td></tr>
  * </table>
  *
  * <p>Both small files are replaced by writing a new one, syncing it, renaming it and syncing the
- * folder, so a crash leaves the old or the new one. {@code FORMAT} carries a checksum.
+ * directory, so a crash leaves the old or the new one. {@code FORMAT} carries a checksum.
  *
  * <p><b>Failure.</b> {@link IllegalStateException} for a directory that this member must not use,
  * with the reason and what to do; {@link IOException} if it cannot be read or written.
  * <b>Threads.</b> One, at start.
  */
 public final class MemberDirectory {
-  /** The folder within the data directory. Its existence means that the member has been started. */
+  /** The subdirectory of the data directory. It exists once the member has been started. */
   public static final String MEMBER = "member";
 
-  /** The folder of the consensus log. */
+  /** The directory of the consensus log. */
   public static final String WAL = MEMBER + "/wal";
 
   private static final String FORMAT = MEMBER + "/FORMAT";
@@ -43,8 +43,8 @@ public final class MemberDirectory {
   private static final String FORMAT_VERSION = "1";
 
   /**
-   * With less free space, a start removes what an interrupted state transfer has left: the member's
-   * own log and engine need it more, and another transfer brings the state again.
+   * With less free space, a start removes the data of an interrupted snapshot transfer. The
+   * member's own log and engine need the space more, and the snapshot can be sent again.
    */
   static final long FREE_BYTES_MIN = 128 << 20;
 
@@ -127,7 +127,9 @@ public final class MemberDirectory {
     return next;
   }
 
-  /** Before anything is written: a full disk must not keep the member from starting. */
+  /**
+   * Runs before anything is written, so that a full disk does not keep the member from starting.
+   */
   private void makeRoom() throws IOException {
     if (listing.hasCurrent() && disk.freeBytes() < FREE_BYTES_MIN) {
       listing.removeUnfinished(listing.readCurrent().number());

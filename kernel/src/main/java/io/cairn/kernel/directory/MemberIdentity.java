@@ -9,8 +9,8 @@ package io.cairn.kernel.directory;
  * @param memberId the member
  * @param incarnation a random number drawn when the directory was created. It distinguishes a
  *     member that lost its directory from the one that voted before
- * @param boot how often the member has been started from this directory; 0 as long as its first
- *     start has not come so far that it has a log
+ * @param boot how often the member has been started from this directory; 0 until its first start
+ *     has created the log
  */
 public record MemberIdentity(
     String backend, long clusterId, long memberId, long incarnation, long boot) {

@@ -31,7 +31,7 @@ public final class NewDirectory {
     this.listing = new EngineListing(disk);
   }
 
-  /** Starts, and returns the empty folder for the engine. */
+  /** Starts, and returns the empty directory for the engine. */
   public String begin() throws IOException {
     disk.createDirectories(MemberDirectory.MEMBER);
     disk.syncDirectory("");

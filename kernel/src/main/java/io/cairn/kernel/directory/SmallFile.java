@@ -45,7 +45,7 @@ public final class SmallFile {
     }
   }
 
-  /** Writes a new file, syncs it, renames it over the old one and syncs the folder. */
+  /** Writes a new file, syncs it, renames it over the old one and syncs the directory. */
   public static void replace(Disk disk, String path, String text) throws IOException {
     String temporary = path + ".tmp";
     disk.remove(temporary);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the revisions that changed the keys of a range, from the records of each key. It gives
- * up after a number of keys and records, so that callers can read all revisions instead where a
+ * up after a number of keys and records, so that callers can read all revisions instead when a
  * range has many.
  */
 @OnLane("owner")

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A waypoint also links to the next older waypoint, its parent, and jumps to one much older. So
  * the record of a given revision is found in logarithmically many steps even if a key was changed a
  * million times: the jumps of a chain form the skew-binary numbers that E. W. Myers describes in
- * "An applicative random-access stack". A jump leaps over the two jumps below it when those have
- * the same level, and has the next level; otherwise it leads to the parent.
+ * "An applicative random-access stack". A jump skips the two jumps below it when those have the
+ * same level, and has the next level; otherwise it leads to the parent.
  */
 final class HistoryPages {
   /** The bits of an id that give the slot within its page. */
@@ -188,7 +188,7 @@ final class HistoryPages {
     return id;
   }
 
-  /** The longest step from a record that does not pass the record of {@code revision}. */
+  /** Follows the longest link from a record that does not overshoot {@code revision}. */
   private static int towards(PageSlab slab, int id, long revision) {
     if (slots(slab, id) != PLAIN) {
       int jump = get(slab, id, AT_JUMP);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A chain that loses a record is written again. A long one is written in pieces ({@link
  * LongChain}), because writes wait for a step. A chain that loses none is only checked.
  *
- * <p>The writer may write between two steps; the compaction continues behind the last key it has
+ * <p>The writer may write between two steps; the compaction continues after the last key it has
  * processed. The changes of a step are published with the batch it runs in, and earlier states stay
  * intact for their readers.
  */
@@ -40,7 +40,7 @@ public final class IndexCompaction {
   /** A long chain on the page at {@link #position}, to be finished before the page. */
   private @Nullable LongChain longChain;
 
-  /** The records of the chain at hand, newest first. */
+  /** The records of the current chain, newest first. */
   private int[] kept = new int[16];
 
   private int keptCount;
@@ -125,7 +125,9 @@ public final class IndexCompaction {
     return place.fence();
   }
 
-  /** Begins with the first long chain of a leaf that loses a record; null if there is none. */
+  /**
+   * Starts compacting the first long chain of a leaf that loses a record; null if there is none.
+   */
   private @Nullable LongChain findLongChain(int leaf) {
     PageMemory s = slab.memory(leaf);
     long b = PageSlab.base(leaf);
@@ -163,7 +165,7 @@ public final class IndexCompaction {
   }
 
   /**
-   * Whether anything of a chain is to be dropped, or moved away from a page that is mostly empty.
+   * Whether any record of a chain must be dropped, or moved away from a page that is mostly empty.
    *
    * @param superseded whether a newer record of the key is at or below the compact revision already
    */
@@ -175,7 +177,10 @@ public final class IndexCompaction {
             || (history.isSparse(reached) && !HistoryPages.isLongerThan(slab, link, longFrom)));
   }
 
-  /** Whether a record from {@code newest} on, all at or below the compact revision, is dropped. */
+  /**
+   * Whether any record from {@code newest} on is dropped. All of them are at or below the compact
+   * revision.
+   */
   private boolean loses(int newest, boolean superseded) {
     boolean found = superseded;
     for (int id = newest; id != 0; id = HistoryPages.link(slab, id)) {

@@ -43,7 +43,7 @@ public final class IndexCursor {
     this(slab, root, range, revision, 0);
   }
 
-  /** A cursor whose {@link #key} leaves out the first {@code keyFrom} bytes. */
+  /** A cursor whose {@link #key} omits the first {@code keyFrom} bytes. */
   IndexCursor(PageSlab slab, int root, KeyRange range, long revision, int keyFrom) {
     this.slab = slab;
     this.range = range;
@@ -84,10 +84,10 @@ public final class IndexCursor {
   }
 
   /**
-   * As above.
+   * Goes to the next key that has records.
    *
-   * @param livingOnly whether pages may be skipped that have deleted keys only. There are many
-   *     where clients consume keys in order
+   * @param livingOnly whether to skip pages that have only deleted keys. Such pages are common when
+   *     clients consume keys in order
    */
   private boolean nextRow(boolean livingOnly) {
     while (true) {
@@ -104,12 +104,12 @@ public final class IndexCursor {
     }
   }
 
-  /** The revision of the newest change of the present key, a put or a deletion. */
+  /** The revision of the newest change of the current key, a put or a deletion. */
   long newestChange() {
     return Page.mod(memory, base, Page.row(memory, base, index));
   }
 
-  /** The older changes of the present key: a chain in {@link HistoryPages}. */
+  /** The older changes of the current key: a chain in {@link HistoryPages}. */
   int history() {
     return Page.link(memory, base, Page.row(memory, base, index));
   }
@@ -183,7 +183,7 @@ public final class IndexCursor {
     return found >= 0 ? found : -found - 1;
   }
 
-  /** The present key, in an array of its own. */
+  /** The current key, in a new array. */
   public Bytes key() {
     byte[] key = Tree.key(slab, page, index);
     return Bytes.of(key, keyFrom, key.length - keyFrom);
@@ -194,7 +194,7 @@ public final class IndexCursor {
     return create;
   }
 
-  /** The revision of the put that the key has its value from. */
+  /** The revision of the put that wrote the key's value. */
   public long modRevision() {
     return main;
   }

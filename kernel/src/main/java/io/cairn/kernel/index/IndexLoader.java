@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills an empty index from records in revision order, to packed pages.
+ * Bulk-loads an empty index from records in revision order, and packs its pages.
  *
  * <p>The revisions are divided among partitions, each of which one thread fills; records of a
  * partition come in revision order, and every revision of a partition is older than those of the
@@ -40,7 +40,10 @@ public final class IndexLoader {
   private final long batch;
   private final List<Partition> partitions = new ArrayList<>();
 
-  /** The empty runs of closed partitions: no more are needed than partitions are filled at once. */
+  /**
+   * The empty runs of closed partitions, for reuse. Only one is needed per partition that is being
+   * filled.
+   */
   private final Queue<LoadRun> spareRuns = new ConcurrentLinkedQueue<>();
 
   // Written while one thread loads, and read by the threads that were started afterwards.
@@ -136,7 +139,7 @@ public final class IndexLoader {
     return merged.finish();
   }
 
-  /** Moves {@code cursor} on, and returns it or the one that is before it now. */
+  /** Advances {@code cursor}, and returns the cursor that has the smallest key afterwards. */
   private static @Nullable RunCursor following(RunCursor cursor, PriorityQueue<RunCursor> others) {
     if (cursor.next()) {
       RunCursor other = others.peek();
@@ -148,7 +151,7 @@ public final class IndexLoader {
     return others.poll();
   }
 
-  /** The rows of all runs, in key order, those of one key from the oldest on. */
+  /** The rows of all runs in key order. The rows of one key come oldest first. */
   private final class Merged {
     private final HistoryPages history = new HistoryPages(slab, slab::free);
     private final PagePacker packer = new PagePacker(slab, batch, false);
@@ -303,7 +306,7 @@ public final class IndexLoader {
      * Adds the next record.
      *
      * @param key its bytes are copied
-     * @param tombstone whether it is a deletion; what follows does not matter then
+     * @param tombstone whether it is a deletion; if so, the remaining arguments are ignored
      * @param lease the lease that the key is attached to, 0 for none
      */
     public void add(
@@ -356,7 +359,10 @@ public final class IndexLoader {
       }
     }
 
-    /** Packs all records of a key, of which the first is given; returns where the next begin. */
+    /**
+     * Packs all records of the key that starts at {@code first}. Returns the position of the next
+     * key.
+     */
     private int packKey(LoadRun run, PagePacker packer, int first) {
       int record = run.order[first];
       int link = 0;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * written ({@link IndexWriter}).
  *
  * <p>Every method takes the revision to read at; {@link #LATEST} reads the newest state without
- * knowing its number. Reading below the compact revision gives wrong answers, so the caller checks
- * that before; reading at or above the compact revision is exact whatever a compaction has trimmed.
+ * knowing its number. Reading below the compact revision gives wrong results, so the caller checks
+ * that first; reading at or above the compact revision is exact whatever a compaction has trimmed.
  */
 public sealed interface IndexReader permits IndexView, IndexWriter {
 
@@ -32,8 +32,8 @@ public sealed interface IndexReader permits IndexView, IndexWriter {
   long count(KeyRange range, long revision);
 
   /**
-   * A cursor over the keys that are attached to a lease in the newest state. It knows nothing of
-   * them but {@link IndexCursor#key}.
+   * A cursor over the keys that are attached to a lease in the newest state. It supports only
+   * {@link IndexCursor#key}.
    */
   IndexCursor leasedKeys(long lease);
 

@@ -65,7 +65,7 @@ public final class IndexWriter implements IndexReader {
     return LeasedKeys.scan(slab, leased.root(), lease);
   }
 
-  /** As below for a key without a lease. */
+  /** Records a put of a key without a lease. */
   public KeyRecord put(Bytes key, long main, int sub) {
     return put(key, main, sub, 0);
   }
@@ -102,7 +102,7 @@ public final class IndexWriter implements IndexReader {
   /**
    * Records that {@code key} was deleted as change {@code sub} of revision {@code main}.
    *
-   * @return what the key was before; null if it did not exist, and then nothing is recorded
+   * @return the key's previous record; null if it did not exist, and then nothing is recorded
    */
   public @Nullable KeyRecord tombstone(Bytes key, long main, int sub) {
     byte[] array = key.array();
@@ -127,7 +127,7 @@ public final class IndexWriter implements IndexReader {
   }
 
   /**
-   * Takes the first keys of a lease that ends: until there are {@code keysMax} or they have {@code
+   * Takes the first keys of a lease that is being revoked, up to {@code keysMax} keys or {@code
    * bytesMax} bytes. The caller deletes each of them within the same batch.
    *
    * @return the keys, in byte order; none if the lease has no more
@@ -161,7 +161,7 @@ public final class IndexWriter implements IndexReader {
     return compaction(compactRevision, Scale.count(IndexCompaction.LONG));
   }
 
-  /** As above with another bound for chains that are compacted at once, for tests. */
+  /** Starts a compaction with a different threshold for long chains, for tests. */
   IndexCompaction compaction(long compactRevision, int longFrom) {
     return new IndexCompaction(slab, editor, history, compactRevision, longFrom);
   }

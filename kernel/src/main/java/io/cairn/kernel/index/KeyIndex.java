@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class KeyIndex implements AutoCloseable {
 
-  /** A row with typical columns. */
+  /** The size of a row with typical columns. */
   private static final int ROW_BYTES = 24;
 
   private final PageSlab slab = new PageSlab();
@@ -127,7 +127,7 @@ public final class KeyIndex implements AutoCloseable {
     return reclamation.readers().open() > 0;
   }
 
-  /** About the memory that a new key of {@code length} bytes takes in one tree. */
+  /** An estimate of the memory that a new key of {@code length} bytes takes in one tree. */
   public static long bytesOfKey(int length) {
     long withLease = (long) Long.BYTES + length;
     return ROW_BYTES + withLease + (withLease > Page.HEAD_MAX ? Page.SIZE : 0);

@@ -9,10 +9,10 @@ import java.util.List;
 
 /**
  * The keys attached to each lease: a second tree on the same pages as the first, whose keys begin
- * with the id of the lease (8 bytes), so that those of one lease lie together in byte order.
+ * with the id of the lease (8 bytes), so that the keys of one lease are adjacent, in byte order.
  *
- * <p>A key is in it exactly if its row in the first tree names a lease. That row tells a put or a
- * deletion which attachment to replace.
+ * <p>A key is in this tree if and only if its row in the first tree names a lease. That row tells a
+ * put or a deletion which attachment to replace.
  */
 final class LeasedKeys {
   private final PageSlab slab;
@@ -69,7 +69,7 @@ final class LeasedKeys {
   }
 
   private void detach(Bytes entry) {
-    // Looked up first, because take has detached the keys of a lease that ends, and the way down
+    // Look it up first: take has already detached the keys of a revoked lease, and descending
     // copies pages.
     if (Tree.get(slab, editor.root(), entry, IndexReader.LATEST) != null) {
       int i = find(descend(entry), entry);
@@ -78,8 +78,8 @@ final class LeasedKeys {
   }
 
   /**
-   * Detaches the first keys of a lease: until there are {@code keysMax} or they have {@code
-   * bytesMax} bytes. A page is changed once for all of its keys.
+   * Detaches the first keys of a lease, up to {@code keysMax} keys or {@code bytesMax} bytes. A
+   * page is changed once for all of its keys.
    *
    * @return the keys, in byte order; none if the lease has no more
    */
@@ -96,7 +96,7 @@ final class LeasedKeys {
       Bytes entry = entry(lease, keys.get(taken));
       int leaf = descend(entry);
       int i = find(leaf, entry);
-      // The keys follow each other in the tree, so the rows behind the first are the next keys.
+      // The keys are adjacent in the tree, so the rows after the first are the next keys.
       int behind = Page.count(slab.memory(leaf), PageSlab.base(leaf)) - i;
       int rows = Math.min(behind, keys.size() - taken);
       editor.remove(i, i + rows);
@@ -109,7 +109,9 @@ final class LeasedKeys {
     return editor.descend(entry.array(), 0, entry.length());
   }
 
-  /** The row of an entry in its leaf, or as {@link PageKeys#find} where it belongs. */
+  /**
+   * The row of an entry in its leaf, or its insertion point as {@link PageKeys#find} encodes it.
+   */
   private int find(int leaf, Bytes entry) {
     PageMemory s = slab.memory(leaf);
     return PageKeys.find(slab, s, PageSlab.base(leaf), entry.array(), 0, entry.length());

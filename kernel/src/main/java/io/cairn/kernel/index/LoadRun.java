@@ -11,13 +11,13 @@ import java.util.Arrays;
 /**
  * Records that a bulk load has collected in revision order, and their sorting by key.
  *
- * <p>The sort is by the keys' bytes from the left, eight at a time behind what all keys share. Each
+ * <p>Keys are sorted by their bytes from the left, eight at a time, after the common prefix. Each
  * group of eight is sorted as numbers by a radix sort, which is stable, so the records of one key
  * stay in revision order; keys that agree in all eight are sorted by the next eight.
  */
 final class LoadRun {
 
-  /** About 5 MB of arrays. What a start has touched of the heap stays resident. */
+  /** About 5 MB of arrays. Heap pages that are touched during startup stay resident. */
   static final int RECORDS_MAX = 1 << 16;
 
   private static final int KEY_BYTES_MAX = 8 << 20;
@@ -109,7 +109,7 @@ final class LoadRun {
     sort(0, count, 0, 0);
   }
 
-  /** The number of bytes in which all keys agree, of which {@code depth} are known. */
+  /** The length of the keys' common prefix, which is known to be at least {@code depth}. */
   private int commonPrefix(int from, int to, int depth) {
     int first = order[from];
     int common = length[first];
@@ -134,7 +134,7 @@ final class LoadRun {
       sortByComparing(from, to, known);
       return;
     }
-    // Without this skip, many long keys with a long common part would recurse very deeply.
+    // Without this skip, many long keys with a long common prefix would recurse very deeply.
     int depth = commonPrefix(from, to, known);
     for (int i = from; i < to; i++) {
       digits[i] = digit(order[i], depth);
@@ -158,7 +158,10 @@ final class LoadRun {
     return end;
   }
 
-  /** Sorts records whose digits, padded with zeros, are equal: first those that end within it. */
+  /**
+   * Sorts records whose digits, padded with zeros, are equal. Keys that end within the digit come
+   * first.
+   */
   private void sortEqualDigits(int from, int to, int depth, int level) {
     boolean goesOn = false;
     boolean ends = false;
@@ -236,7 +239,7 @@ final class LoadRun {
     }
   }
 
-  /** Copies each digit to its place behind all smaller and all earlier equal ones. */
+  /** Copies each digit to its place after all smaller and all earlier equal ones. */
   private void distribute(int from, int to, int shift, int[] starts) {
     for (int i = from; i < to; i++) {
       int target = from + starts[(int) (digits[i] >>> shift & 0xff)]++;
@@ -245,7 +248,7 @@ final class LoadRun {
     }
   }
 
-  /** Stable, like the others. So deep, keys are long, and there are not many of them. */
+  /** Stable, like the other sorts. At this depth the keys are long, and there are few of them. */
   private void sortByComparing(int from, int to, int depth) {
     Integer[] records = new Integer[to - from];
     for (int i = from; i < to; i++) {
@@ -270,8 +273,8 @@ final class LoadRun {
   }
 
   /**
-   * Sorts records that are each other's prefixes; stable. Equal keys need no moves, and of others
-   * there are at most nine lengths, so merging by length keeps this linear.
+   * Sorts records that are each other's prefixes; stable. Equal keys need no moves, and the others
+   * have at most nine different lengths, so merging by length keeps this linear.
    */
   private void sortByLength(int from, int to) {
     int shortest = Integer.MAX_VALUE;

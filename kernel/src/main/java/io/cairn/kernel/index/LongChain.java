@@ -8,9 +8,9 @@ import java.util.Arrays;
  * Compacts the history of one key that has too many records for one step.
  *
  * <p>The records that stay are copied into a new chain. Between two steps the writer may put
- * further records on top of the old one, so they are copied in rounds: each takes what was added
- * during the one before, until nothing was, and then the key gets the new chain. Only after that
- * are the old records released, and those that are gone reported, the oldest first.
+ * further records on top of the old one, so they are copied in rounds: each round copies the
+ * records that were added during the previous one. When none were added, the key gets the new
+ * chain. Only after that are the old records released, and the dropped ones reported, oldest first.
  */
 @OnLane("apply")
 final class LongChain {
@@ -19,9 +19,9 @@ final class LongChain {
     LIST,
     /** Copies them, the oldest first. */
     COPY,
-    /** Releases the old records of those that stay. */
+    /** Releases the originals of the copied records. */
     RELEASE,
-    /** Lists the records that are gone. */
+    /** Lists the dropped records. */
     FOLLOW,
     /** Reports and releases them. */
     DROP,
@@ -34,10 +34,10 @@ final class LongChain {
   private final long compactRevision;
   private final byte[] key;
 
-  /** The old records of those that stay: round by round, the newest of each first. */
+  /** The originals of the records that stay, round by round, newest first within a round. */
   private final RecordIds kept = new RecordIds();
 
-  /** The records that are gone, the newest first. */
+  /** The dropped records, newest first. */
   private final RecordIds gone = new RecordIds();
 
   private Phase phase;
@@ -56,7 +56,7 @@ final class LongChain {
   /** The next position in {@link #kept} or {@link #gone}. */
   private int at;
 
-  /** The newest record that is gone together with all older ones, 0 if there is none. */
+  /** The newest record that is dropped together with all older ones, 0 if there is none. */
   private int tail;
 
   private int copy;
@@ -82,8 +82,8 @@ final class LongChain {
     this.next = chain;
     this.phase = Phase.LIST;
     if (superseded) {
-      // Almost nothing stays. Done at once, because the newest record, which the writer may put on
-      // top of the chain, decides over the others.
+      // Almost nothing stays. Copy it at once, because the newest record determines which others
+      // stay, and the writer may push that record onto the chain.
       sortOlder(true);
       at = kept.size();
       while (phase != Phase.RELEASE) {
@@ -134,7 +134,10 @@ final class LongChain {
     return Phase.COPY;
   }
 
-  /** Sorts the records from {@link #next} on, which are at or below the compact revision. */
+  /**
+   * Separates the records from {@link #next} on into kept and dropped ones. They are at or below
+   * the compact revision.
+   */
   private void sortOlder(boolean superseded) {
     boolean found = superseded;
     for (int id = next; id != 0; id = HistoryPages.link(slab, id)) {
@@ -207,7 +210,7 @@ final class LongChain {
     return Phase.DROP;
   }
 
-  /** The place of the key in its leaf, and its chain. */
+  /** The position of the key in its leaf, and its chain. */
   private record Row(int position, int link) {}
 
   private Row row() {
@@ -237,7 +240,7 @@ final class LongChain {
         copy);
   }
 
-  /** A list that grows without copying what it holds. */
+  /** A list that grows without copying its elements. */
   private static final class RecordIds {
     private static final int CHUNK = 4096;
 

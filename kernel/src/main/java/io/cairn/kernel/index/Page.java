@@ -13,19 +13,19 @@ package io.cairn.kernel.index;
  *  | header | row 0 | row 1 | ... | row n-1 |  free  | key heap | prefix | pad |
  * </pre>
  *
- * <p>A row begins with the first four bytes of the key behind the prefix as a big-endian number
- * (zero padded), so that most comparisons end within the row; then the place and length of what
- * follows. Only the first 1000 bytes of a key, its <em>head</em>, live in pages; the rest, its
- * <em>tail</em>, is found through a link behind the head ({@link OverflowKeys}).
+ * <p>A row begins with the first four bytes of the key after the prefix as a big-endian number
+ * (zero padded), so that most comparisons end within the row; then the offset and length of the
+ * remaining bytes. Only the first 1000 bytes of a key, its <em>head</em>, live in pages; the rest,
+ * its <em>tail</em>, is found through a link after the head ({@link OverflowKeys}).
  *
  * <table>
  *   <caption>Rows</caption>
- *   <tr><th>all</th><td>key start (4), heap offset (2), length behind the prefix (2, with a mark for
+ *   <tr><th>all</th><td>key start (4), heap offset (2), length after the prefix (2, with a mark for
  *     a tail)</td></tr>
  *   <tr><th>leaf</th><td>create revision, modification revision (main), version, sub, lease, history
  *     link. Each column is as wide as the page's largest number needs, 0 bytes if all are 0.
  *     A version of 0 marks a tombstone.</td></tr>
- *   <tr><th>inner</th><td>child page (4), number of keys alive below it (8). A row's key is the
+ *   <tr><th>inner</th><td>child page (4), number of live keys below it (8). A row's key is the
  *     smallest that may be found below the child; the first row has none.</td></tr>
  * </table>
  *
@@ -38,7 +38,7 @@ final class Page {
   static final int HEADER = 24;
   static final int HEAP_END = SIZE - 8;
 
-  /** What rows, heap and prefix may take together. */
+  /** The bytes that are available for rows, heap and prefix together. */
   static final int CAPACITY = HEAP_END - HEADER;
 
   static final int HEAD_MAX = 1000;
@@ -70,7 +70,7 @@ final class Page {
   static final int AT_LEASE_WIDTH = 14;
   static final int AT_EPOCH = 16;
 
-  /** Where a row says where the rest of its key lies in the heap, and how long the key is. */
+  /** The offsets within a row of the key's heap position and of its length. */
   static final int AT_KEY_HEAP = 4;
 
   static final int AT_KEY_LENGTH = 6;

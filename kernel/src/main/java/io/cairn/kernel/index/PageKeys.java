@@ -6,7 +6,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
-/** The keys of a page that is laid out as {@link Page} says. */
+/** Accesses the keys of a page. {@link Page} describes the layout. */
 final class PageKeys {
   private static final VarHandle ARRAY_INT_SORTED =
       MethodHandles.byteArrayViewVarHandle(int[].class, BIG_ENDIAN);
@@ -15,7 +15,7 @@ final class PageKeys {
 
   private PageKeys() {}
 
-  /** The length of row {@code row}'s key behind the prefix, its tail not counted. */
+  /** The length of row {@code row}'s key without the prefix and the tail. */
   static int suffixLength(PageMemory s, long row) {
     return s.getShort(row + Page.AT_KEY_LENGTH) & (Page.TAIL_MARK - 1);
   }
@@ -60,7 +60,7 @@ final class PageKeys {
     }
   }
 
-  /** The heap bytes that a key needs whose head has {@code suffix} bytes behind the prefix. */
+  /** The heap bytes of a key whose head has {@code suffix} bytes after the prefix. */
   static int heapNeed(int suffix, boolean tail) {
     return Math.max(0, suffix - Page.START) + (tail ? Page.TAIL_LINK : 0);
   }
@@ -76,8 +76,8 @@ final class PageKeys {
   }
 
   /**
-   * Opens row {@code i} and writes its key, whose part behind the prefix is given. The columns are
-   * the caller's to write.
+   * Inserts row {@code i} and writes its key, which is given without the prefix. The caller writes
+   * the columns.
    */
   static long insert(
       PageMemory s, long b, int i, byte[] key, int at, int length, int tailPage, int tailLength) {
@@ -146,13 +146,13 @@ final class PageKeys {
     return -low - 1;
   }
 
-  /** The row of an inner page below which {@code key} is to be found. */
+  /** The row of an inner page whose subtree covers {@code key}. */
   static int findChild(PageSlab slab, PageMemory s, long b, byte[] key, int at, int length) {
     int found = find(slab, s, b, key, at, length);
     return found >= 0 ? found : -found - 2;
   }
 
-  /** Compares a key with that of a row, of which prefix and start are known to be equal. */
+  /** Compares a key with the key of a row. Their prefix and start are known to be equal. */
   private static int compareBehindStart(
       PageSlab slab, PageMemory s, long b, long row, byte[] key, int from, int length) {
     int rowLength = suffixLength(s, row);

@@ -43,7 +43,7 @@ final class PageMemory {
     return Integer.reverseBytes(getInt(at));
   }
 
-  /** The same for eight bytes. */
+  /** Eight bytes of a key, big endian, so that numbers compare as the bytes do. */
   long getSortedLong(long at) {
     return Long.reverseBytes(getLong(at));
   }

@@ -2,7 +2,7 @@
 package io.cairn.kernel.index;
 
 /**
- * Packs rows that arrive in key order into pages of one level, about nine tenths full.
+ * Packs rows that arrive in key order into pages of one level, about 90% full.
  *
  * <p>The last row is held back until its successor is known, so that pages are cut where the next
  * row would not fit and the separator can be made from both neighbours. Finished pages become the
@@ -12,14 +12,17 @@ final class PagePacker {
 
   private static final int FULL = Page.CAPACITY * 9 / 10;
 
-  /** The child of a page's row between its separator being made and it being written. */
+  /**
+   * The placeholder for the child of a row whose separator exists but whose page is not written
+   * yet.
+   */
   private static final int UNWRITTEN = 0;
 
   private final PageSlab slab;
   private final long batch;
   private final PageRows rows;
 
-  /** One row for each page written: its number and, but for the first, its separator. */
+  /** One row for each page written: its number and, except for the first, its separator. */
   private final PageRows pages = new PageRows(true);
 
   /** The length of the rows' common prefix, and the heap bytes of their keys without it. */
@@ -43,7 +46,7 @@ final class PagePacker {
     return rows;
   }
 
-  /** Writes a page if the row that was just added does not fit beside those before it. */
+  /** Writes a page if the row that was just added does not fit on it with the earlier rows. */
   void added() {
     int last = rows.count - 1;
     note(last);
@@ -57,7 +60,7 @@ final class PagePacker {
     }
   }
 
-  /** Adds the row at {@code i}, the last one, to the totals from which the size follows. */
+  /** Adds the row at {@code i}, the last one, to the totals that determine the size. */
   private void note(int i) {
     int shared = rows.prefix(0, rows.count);
     if (shared == prefix && i > 0) {

@@ -12,7 +12,7 @@ import java.util.Arrays;
  * hundred inserts.
  *
  * <p>Rows of inner pages use {@link #link} for the child and {@link #version} for the number of
- * keys alive below it. The key of an inner page's first row is not packed, since the page's own row
+ * live keys below it. The key of an inner page's first row is not packed, since the page's own row
  * in its parent has it.
  */
 final class PageRows {
@@ -52,7 +52,10 @@ final class PageRows {
     image.unpack(s, b, this);
   }
 
-  /** Appends a row whose key has so many bytes and no tail; the caller fills in everything. */
+  /**
+   * Appends a row whose key has {@code headLength} bytes and no tail; the caller fills in
+   * everything.
+   */
   int append(int headLength) {
     int i = open(count);
     at[i] = reserve(headLength);
@@ -62,13 +65,13 @@ final class PageRows {
     return i;
   }
 
-  /** Opens row {@code i} with the given key; the caller sets its columns or child. */
+  /** Inserts row {@code i} with the given key; the caller sets its columns or child. */
   void insert(int i, byte[] key, int from, int headLength, int tail, int tailBytes) {
     open(i);
     setKey(i, key, from, headLength, tail, tailBytes);
   }
 
-  /** Opens row {@code i} with the key of {@code other}'s row {@code j}. */
+  /** Inserts row {@code i} with the key of {@code other}'s row {@code j}. */
   void insert(int i, PageRows other, int j) {
     open(i);
     setKey(i, other, j);
@@ -174,7 +177,7 @@ final class PageRows {
 
   // ---- packing
 
-  /** The number of first bytes in which the heads of two rows agree. */
+  /** The length of the common prefix of the heads of two rows. */
   int common(int i, int j) {
     int n = Math.min(length[i], length[j]);
     int differs = Arrays.mismatch(heads, at[i], at[i] + n, heads, at[j], at[j] + n);
@@ -207,7 +210,7 @@ final class PageRows {
     return bytes;
   }
 
-  /** The same for the key of one row, which has one. */
+  /** The heap bytes that the key of row {@code i} needs. The row must have a key. */
   int heapNeed(int i, int prefix) {
     return PageKeys.heapNeed(length[i] - prefix, tailPage[i] != 0);
   }
@@ -241,7 +244,7 @@ final class PageRows {
     image.pack(this, from, to, epoch, s, b);
   }
 
-  /** The number of keys alive in or below the rows. */
+  /** The number of live keys in or below the rows. */
   long alive() {
     long alive = 0;
     for (int i = 0; i < count; i++) {

@@ -71,7 +71,7 @@ final class ReaderSlots {
     return first;
   }
 
-  /** The oldest epoch that is being read, or {@code none} if that is older. */
+  /** The smaller of {@code none} and the oldest epoch that is being read. */
   long oldest(long none) {
     long oldest = none;
     for (Block block = first; block != null; block = block.next) {

@@ -39,7 +39,9 @@ final class Reclamation {
     return readers;
   }
 
-  /** The batch that is being written; published, it becomes the epoch of the new state. */
+  /**
+   * The batch that is being written. When it is published, it becomes the epoch of the new state.
+   */
   long batch() {
     return batch;
   }
@@ -85,7 +87,8 @@ final class Reclamation {
     long oldestPinnable = Math.max(1, batch - 1);
     batch++;
     if (count == 0) {
-      // Nothing to free, so no view need be refused; the next batch that retires will raise it.
+      // There is nothing to free, so no view must be refused. The next batch that retires a page
+      // raises pinnable.
       return;
     }
     pinnable = oldestPinnable;

@@ -34,7 +34,7 @@ final class Tree {
         Page.create(s, b, row), Page.mod(s, b, row), Page.sub(s, b, row), Page.version(s, b, row));
   }
 
-  /** The leaf in which {@code key} is to be found. */
+  /** The leaf that covers {@code key}. */
   static int leaf(PageSlab slab, int root, byte[] key, int at, int length) {
     int page = root;
     while (true) {
@@ -68,11 +68,11 @@ final class Tree {
   /**
    * A leaf and where the next one begins.
    *
-   * @param fence the smallest key that the next leaf may hold; null behind the last leaf
+   * @param fence the smallest key that the next leaf may hold; null after the last leaf
    */
   record Place(int leaf, @Nullable Bytes fence) {}
 
-  /** The leaf in which {@code key} is to be found. */
+  /** The leaf that covers {@code key}, and its upper bound. */
   static Place place(PageSlab slab, int root, Bytes key) {
     int page = root;
     int fencePage = 0;
@@ -92,7 +92,7 @@ final class Tree {
     }
   }
 
-  /** The number of keys alive in the tree's newest state. */
+  /** The number of live keys in the tree's newest state. */
   static long count(PageSlab slab, int root, KeyRange range) {
     if (range.isVoid()) {
       return 0;
@@ -104,7 +104,7 @@ final class Tree {
     return end - rank(slab, root, range.key());
   }
 
-  /** The number of keys alive that are smaller than {@code key}. */
+  /** The number of live keys that are smaller than {@code key}. */
   private static long rank(PageSlab slab, int root, Bytes key) {
     long rank = 0;
     int page = root;
@@ -130,7 +130,7 @@ final class Tree {
     }
   }
 
-  /** The number of keys alive in or below a page. */
+  /** The number of live keys in or below a page. */
   static long alive(PageSlab slab, int page) {
     PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);

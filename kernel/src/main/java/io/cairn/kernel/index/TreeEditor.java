@@ -4,7 +4,7 @@ package io.cairn.kernel.index;
 /**
  * Changes the tree of the batch that is being written.
  *
- * <p>Published pages are never touched: the way down to a leaf copies each page that the batch does
+ * <p>Published pages are never modified: the descent to a leaf copies each page that the batch does
  * not own yet, so a page is copied at most once per batch. A page belongs to the batch whose number
  * it carries.
  *
@@ -13,7 +13,7 @@ package io.cairn.kernel.index;
  */
 final class TreeEditor {
 
-  /** Pages hold at least three rows, so this is out of reach for any number of keys. */
+  /** Pages hold at least three rows, so no number of keys reaches this depth. */
   private static final int DEPTH_MAX = 64;
 
   /**
@@ -203,8 +203,8 @@ final class TreeEditor {
   // ---- shrinking
 
   /**
-   * Removes the rows from {@code from} to before {@code to} of the current leaf, all of them alive;
-   * the path becomes invalid.
+   * Removes the rows from {@code from}, inclusive, to {@code to}, exclusive, of the current leaf.
+   * All of them are live. The path becomes invalid.
    */
   void remove(int from, int to) {
     addAlive(from - to);
@@ -307,7 +307,7 @@ final class TreeEditor {
 
   // ---- pages
 
-  /** The page itself if it belongs to this batch, otherwise a copy in its place. */
+  /** The page itself if it belongs to this batch, otherwise a copy that replaces it. */
   private int own(int page) {
     long batch = reclamation.batch();
     if (Page.epoch(memory(page), base(page)) == batch) {

@@ -3,9 +3,9 @@
  * The key index: which revisions each key has, in key order, outside the heap.
  *
  * <p>A B+tree of 4 KiB pages, copied on write once per batch. Leaves hold prefix-compressed keys
- * and packed columns of the newest record of each key; older records hang on it as a chain in
- * history pages until a compaction drops them. Inner pages count the keys alive below, so counting
- * a range takes O(log n). A second tree has the keys of each lease.
+ * and packed columns of the newest record of each key; older records are linked to it as a chain in
+ * history pages until a compaction drops them. Inner pages count the live keys below them, so
+ * counting a range takes O(log n). A second tree has the keys of each lease.
  *
  * <pre>{@code
  * // apply lane                                     // any thread
@@ -23,7 +23,7 @@
  * loader.finish(revision);
  * }</pre>
  *
- * <p>What it must never know: values, whether a lease exists, the engine, and whether a revision
+ * <p>This package must never know values, the engine, whether a lease exists, or whether a revision
  * may still be read (callers compare with the compact revision first).
  *
  * <p>Locks: {@link io.cairn.kernel.index.PageSlab} takes one around its list of free pages, held

@@ -14,7 +14,7 @@ import io.cairn.spi.environment.Scale;
  */
 @OnLane("owner")
 final class FetchSize {
-  /** So many records are fetched whatever their size. */
+  /** The number of records that are fetched regardless of their size. */
   private static final int RECORDS_MIN = 4;
 
   private static final int RECORDS_MAX = 256;
@@ -22,15 +22,15 @@ final class FetchSize {
 
   private int recordsMax = RECORDS_MAX;
 
-  /** The average of the last fetch; 0 before the first. */
+  /** The average record size of the last fetch; 0 before the first. */
   private long recordBytes;
 
-  /** What a fetch of {@code records} may take from the engine. */
+  /** The most bytes that a fetch of {@code records} may read from the engine. */
   static long bytesMax(int records) {
     return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * Scale.bytes(BYTES_WANTED);
   }
 
-  /** The records of the next fetch, which need not have more than {@code bytes}. */
+  /** The number of records for the next fetch, of which {@code bytes} bytes are enough. */
   int next(long bytes) {
     return recordBytes == 0
         ? RECORDS_MIN

@@ -99,11 +99,12 @@ public final class KvFacade implements KvService {
     return metrics.ending(OperationKind.RANGE, begun, checkedRange(caller, request, read));
   }
 
-  @SuppressWarnings("ReferenceEquality") // Only this very caller is the member itself.
+  @SuppressWarnings(
+      "ReferenceEquality") // The member itself is recognised by the identity of the caller object.
   private <R> CompletableFuture<R> checkedRange(
       Caller caller, RangeRequest request, Supplier<CompletableFuture<R>> read) {
     try {
-      // A learner reads for itself, which is how it learns whether it is ready.
+      // A learner may serve its own reads. It uses them to find out whether it is ready.
       Reason refusal =
           request.serializable() || caller == Caller.LOCAL
               ? memberStatus.rejectionWithoutLeader(caller)
@@ -228,7 +229,7 @@ public final class KvFacade implements KvService {
     }
   }
 
-  /** Delays a response until records are freed, also if the revision was compacted before. */
+  /** Delays a response until records are freed, even if the revision was compacted before. */
   private CompletableFuture<HeaderResult> whenFreed(
       CompletableFuture<HeaderResult> compacted, long revision) {
     CompletableFuture<HeaderResult> answer = new CompletableFuture<>();
@@ -278,8 +279,8 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * Reads need a credential that no change of users or roles has outdated, as in etcd also if there
-   * is no key to check: a transaction may have neither comparisons nor operations.
+   * A read needs a credential that no change of users or roles has outdated. As in etcd, this holds
+   * even if there is no key to check: a transaction may have neither comparisons nor operations.
    */
   private static Callers.Rejection permission(Operation operation) {
     return (access, identity) -> {

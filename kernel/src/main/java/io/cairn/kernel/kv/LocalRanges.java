@@ -15,9 +15,9 @@ final class LocalRanges {
   private LocalRanges() {}
 
   /**
-   * Reads.
+   * Reads the range.
    *
-   * @return null if {@code records} gave up, or accept only a short read and this is not one
+   * @return null if {@code records} gave up, or if it accepts only short reads and this one is long
    * @throws io.cairn.spi.store.StoreException if the revision cannot be read
    */
   static @Nullable RangeResult read(

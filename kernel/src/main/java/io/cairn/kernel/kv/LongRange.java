@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A range of any length, read in parts on the read lanes, all at the revision of the first part.
  *
- * <p>The records are kept while there is memory for them, and are then the answer. Otherwise they
- * are dropped, and the remaining parts are only measured; all parts are read a second time when the
- * transport asks for them. Records never change, so both passes give the same result. So a long
- * answer costs its length in memory only when memory is free, and a second read otherwise.
+ * <p>The records are kept while there is memory for them, and then form the response. Otherwise
+ * they are dropped, and the remaining parts are only measured; all parts are read a second time
+ * when the transport asks for them. Records never change, so both passes give the same result. So a
+ * long response costs its length in memory only when memory is free, and a second read otherwise.
  *
- * <p>The revision stays pinned until the answer has ended, so that compaction does not free it. If
- * the pin is given up all the same ({@link RevisionPins}), a read of the newest state is measured
- * again; an answer that is being sent fails.
+ * <p>The revision stays pinned until the response is complete, so that compaction does not free it.
+ * If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state is measured
+ * again; a response that is being sent fails.
  */
 @OnLane("owner")
 final class LongRange implements LongRangeResult {
@@ -80,7 +80,7 @@ final class LongRange implements LongRangeResult {
     this.place = request.range().key();
   }
 
-  /** Whether {@code request} is one whose answer can be read in parts. */
+  /** Whether the response to {@code request} can be read in parts. */
   static boolean suits(RangeRequest request) {
     return !request.range().isSingle()
         && !request.countOnly()
@@ -129,7 +129,7 @@ final class LongRange implements LongRangeResult {
     return kvs;
   }
 
-  /** Moves the position behind the last of {@code kvs}. */
+  /** Moves the position past the last of {@code kvs}. */
   private void pass(List<Bytes> kvs) {
     left -= kvs.size();
     if (left > 0) {
@@ -163,7 +163,7 @@ final class LongRange implements LongRangeResult {
     }
   }
 
-  /** Keeps {@code kvs} as part of the answer; null if no records are kept any more. */
+  /** Keeps {@code kvs} as part of the response; null if no records are kept any more. */
   private @Nullable List<Bytes> hold(List<Bytes> kvs) {
     List<Bytes> all = held;
     if (all == null) {
@@ -203,7 +203,7 @@ final class LongRange implements LongRangeResult {
     }
     attempt++;
     if (held != null) {
-      held = new ArrayList<>(); // otherwise only measures
+      held = new ArrayList<>(); // Otherwise it only measures.
     }
     heldBytes = 0;
     takenBytes = 0;
@@ -232,8 +232,7 @@ final class LongRange implements LongRangeResult {
   }
 
   /**
-   * The first of {@code kvs}, as many as may be in memory until the client has read the previous
-   * ones.
+   * The prefix of {@code kvs} that may be held in memory while the client reads the previous part.
    */
   private static List<Bytes> bounded(List<Bytes> kvs) {
     long bytes = 0;

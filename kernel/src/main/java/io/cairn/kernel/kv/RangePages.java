@@ -39,7 +39,7 @@ final class RangePages implements RangeStream {
     }
   }
 
-  /** A part, the position behind it, and the memory that it has reserved. */
+  /** A part, the position after it, and the memory that it has reserved. */
   private record Step(Part part, Place after, long taken) {}
 
   private final ReadExecutor reads;
@@ -49,9 +49,10 @@ final class RangePages implements RangeStream {
   private final int maxRequestBytes;
   // Passed from one page to the next; the caller requests one at a time.
   private Place place;
-  // The memory reserved for the previous part; passed on likewise.
+  // The memory reserved for the previous part. It is passed from one page to the next.
   private long taken;
-  // The revision of all parts, pinned when the first one is read; passed on likewise.
+  // The revision of all parts, pinned when the first one is read. It is passed from one page to the
+  // next.
   private RevisionPins.@Nullable Pin pin;
 
   RangePages(
@@ -108,7 +109,7 @@ final class RangePages implements RangeStream {
         return null;
       }
       latest = view.state().revision();
-      unpin(); // in case the read had begun before
+      unpin(); // The read may have started before.
       pin = reads.pin(caller, at == IndexReader.LATEST ? latest : at);
       count = new RangeReader(view.keys(), request, at).count();
     } else {

@@ -33,10 +33,10 @@ final class ReadExecutor {
   /** The most keys that a read on the caller's thread may visit. */
   static final int SHORT_KEYS = 256;
 
-  /** The largest answer of a read on the caller's thread, unless it is a single record. */
+  /** The largest response of a read on the caller's thread, unless it is a single record. */
   private static final int SHORT_BYTES = 64 << 10;
 
-  /** The memory of a record beside its bytes. */
+  /** The memory overhead of a record. */
   static final int RECORD_BYTES = 32;
 
   /**
@@ -89,7 +89,7 @@ final class ReadExecutor {
   }
 
   /**
-   * Reads the newest state. A long answer reserves memory; if there is not enough, the read waits
+   * Reads the newest state. A long response reserves memory; if there is not enough, the read waits
    * for it and starts again.
    */
   <R> CompletableFuture<R> run(Caller caller, Read<R> read) {
@@ -119,7 +119,7 @@ final class ReadExecutor {
   }
 
   /**
-   * Keeps {@code revision} readable for an answer in several parts, until the pin is closed or the
+   * Keeps {@code revision} readable for a response in several parts, until the pin is closed or the
    * call ends.
    *
    * @throws StoreException if it has been compacted already
@@ -210,7 +210,7 @@ final class ReadExecutor {
     }
   }
 
-  /** Logs the error, and answers the client that the log has it. */
+  /** Logs the error, and returns an internal error for the client. */
   StoreException report(Throwable mistake) {
     StringWriter trace = new StringWriter();
     mistake.printStackTrace(new PrintWriter(trace));
@@ -234,7 +234,7 @@ final class ReadExecutor {
 
     @Override
     public boolean gathered(long bytes) {
-      return true; // a short read collects little
+      return true; // A short read collects little.
     }
 
     @Override
@@ -254,7 +254,7 @@ final class ReadExecutor {
     }
   }
 
-  /** Reserves memory for the answer, and reads from the engine. */
+  /** Reserves memory for the response, and reads from the engine. */
   private final class Anywhere implements Records {
     private final Caller caller;
     private final boolean counted;

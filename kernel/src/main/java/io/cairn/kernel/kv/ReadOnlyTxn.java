@@ -37,8 +37,8 @@ final class ReadOnlyTxn {
   }
 
   /**
-   * A comparison needs a record that is not in memory. An exception, because the read then starts
-   * again on a lane and this happens at most once.
+   * A comparison needs a record that is not in memory. An exception is acceptable, because the read
+   * then starts again on a lane and this happens at most once.
    */
   private static final class GaveUp extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -28,10 +28,10 @@ final class ReadRevision {
   }
 
   /**
-   * The same for a revision that was pinned before.
+   * The revision to pass to the index for a revision that was pinned earlier.
    *
-   * @param state taken after the pin
-   * @throws StoreException if the pin has been given up
+   * @param state a state taken after the pin
+   * @throws StoreException if the pin has been revoked
    */
   static long of(RevisionPins.Pin pin, State state) {
     pin.check();

@@ -67,7 +67,7 @@ final class RequestChecks {
     return duplicate ? new Reason.DuplicateKey() : null;
   }
 
-  /** A nested transaction may have as many operations as the enclosing ones have left over. */
+  /** A nested transaction may have as many operations as the enclosing ones leave of the limit. */
   private static @Nullable Reason validateOperations(TxnRequest txn, int budget) {
     int operations =
         Math.max(txn.compares().size(), Math.max(txn.success().size(), txn.failure().size()));

@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The parts of a range that is sorted by another field than its keys. The first part is known only
+ * The parts of a range that is sorted by a field other than the key. The first part is known only
  * after all keys have been read.
  *
- * <p>etcd sorts each part on its own and continues behind its last key, so that keys are repeated
- * or missing as soon as there is more than one part. Here the parts form the sorted range.
+ * <p>etcd sorts each part on its own and continues after its last key, so that keys are repeated or
+ * missing as soon as there is more than one part. Here the parts form the sorted range.
  */
 @OnLane("caller")
 final class SortedRangePages implements RangeStream {

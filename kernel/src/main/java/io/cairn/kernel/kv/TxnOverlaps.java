@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * delete "from key" covers no keys, because its range end is taken literally.
  */
 final class TxnOverlaps {
-  // Transactions can be nested deeply, with most operations in the innermost one. So of two sets
-  // the smaller is added to the larger, which may be that of the nested transaction.
+  // Transactions can be nested deeply, with most operations in the innermost one. So the smaller of
+  // two sets is added to the larger, which may be the nested transaction's.
   private TreeSet<Bytes> puts = new TreeSet<>();
   // Disjoint intervals, from start (inclusive) to end (exclusive).
   private TreeMap<Bytes, Bytes> deletes = new TreeMap<>();

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Finds the keys that are attached to a lease, in one state of the key space. A lease may have more
- * keys than fit into the heap, so they are looked at one by one.
+ * keys than fit into the heap, so they are visited one by one.
  */
 @FunctionalInterface
 public interface AttachedKeys {

@@ -71,7 +71,8 @@ final class LeaseCheckpointer {
     while (ids.size() < Scale.count(LEASES_PER_ENTRY) && !backlog.isEmpty()) {
       ids.add(backlog.remove());
     }
-    // A renewal after this point reverts the checkpoint, on this lane, and so behind it in the log.
+    // A renewal after this point reverts the checkpoint, on this lane, so it follows the checkpoint
+    // in the log.
     List<Remaining> leases = clock.note(ids, intervalNanos / NANOS_PER_SECOND);
     if (!leases.isEmpty()) {
       // If the proposal fails, the next checkpoint follows in five minutes.

@@ -28,13 +28,12 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>due</td><td>gone</td><td>its revoke is applied; waiting renewals fail, because the
  * lease
  *       no longer exists</td></tr>
- *   <tr><td>any</td><td>unknown</td><td>this member no longer leads; waiting renewals are answered
- *       with that</td></tr>
+ *   <tr><td>any</td><td>unknown</td><td>this member no longer leads; waiting renewals complete as NotLeading</td></tr>
  * </table>
  *
  * <p>A due lease is never renewed, because its revoke may be in the log already, and a successful
  * keep-alive is a promise. Deadlines are in milliseconds, because the largest TTL does not fit into
- * nanoseconds; rounding never lets a lease end early.
+ * nanoseconds; rounding never lets a lease expire early.
  *
  * <p><b>Threads.</b> Any; one lock, held for one operation on a map and a heap, except for {@link
  * #promote}, which adds all leases. No callbacks run under it.
@@ -44,7 +43,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
   /** The most leases that may expire within one second after a change of leader. */
   static final int EXPIRIES_PER_SECOND = 750;
 
-  /** The number of leases from which on deadlines are spread like that. */
+  /** The smallest number of leases for which deadlines are spread. */
   static final int SPREAD_FROM = 1000;
 
   /** The outcome of a renewal. */
@@ -53,7 +52,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
      * The lease lasts for another {@code ttlSeconds}.
      *
      * @param checkpointed whether the log has a checkpoint that would let a later leader give it
-     *     less; it has to be reverted before the renewal is confirmed
+     *     less time; it has to be reverted before the renewal is confirmed
      */
     record Renewed(long ttlSeconds, boolean checkpointed) implements Renewal {}
 
@@ -121,7 +120,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
    * Starts to keep deadlines. Every lease gets its full TTL, or the time that a checkpoint
    * recorded, plus {@code extensionMillis}, so that its client has time to find this leader. If
    * there are many leases, their deadlines are spread, so that those that expired while there was
-   * no leader do not end all at once.
+   * no leader are not all revoked at once.
    */
   void promote(long newTerm, List<Lease> leases, long extensionMillis) {
     demote();
@@ -191,7 +190,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
         return;
       }
       waiting = deadline.waiting;
-      // Its check stays in the heap until its time; see due. A client that grants and revokes long
+      // Its check stays in the heap until it is due; see due. A client that grants and revokes long
       // leases in a loop would fill the heap, so stale checks are removed when they outnumber the
       // leases.
       if (checks.size() > 2 * deadlines.size() + Scale.count(SPREAD_FROM)) {
@@ -232,7 +231,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
         }
         return new Renewal.Due(waiting);
       }
-      // A deadline that was delayed beyond the TTL is not moved forward.
+      // A deadline that was delayed beyond the TTL is not moved earlier.
       deadline.atMillis = Math.max(deadline.atMillis, after(now, deadline.ttlSeconds));
       renewals++;
       return new Renewal.Renewed(deadline.ttlSeconds, deadline.checkpointed);
@@ -273,8 +272,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * The remaining times of some leases, of those that have more than {@code minSeconds} left. From
-   * now on each has a checkpoint, which a renewal has to revert.
+   * The remaining times of those leases in {@code ids} that have more than {@code minSeconds} left.
+   * From now on each has a checkpoint, which a renewal has to revert.
    */
   List<Remaining> note(List<Long> ids, long minSeconds) {
     long now = nowMillis();
@@ -331,12 +330,12 @@ final class LeaseClock implements LeaseRegistry.Listener {
       all = new ArrayList<>(deadlines.size());
       deadlines.values().forEach(deadline -> all.add(new Check(deadline.atMillis, deadline)));
     }
-    // Sorted without the lock, for which renewals and the apply lane would wait.
+    // Sort outside the lock, so that renewals and the apply lane do not wait.
     all.sort(BY_TIME);
     return all.stream().map(check -> check.deadline().id).toList();
   }
 
-  /** Rounded up, so that no lease ends early. */
+  /** Rounded up, so that no lease expires early. */
   private static long after(long nowMillis, long seconds) {
     return nowMillis + 1 + seconds * 1000;
   }

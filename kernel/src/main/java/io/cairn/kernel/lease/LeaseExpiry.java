@@ -128,7 +128,7 @@ final class LeaseExpiry {
   private void propose(Command.LeaseRevoke revoke) {
     CompletionStage<HeaderResult> outcome = proposer.propose(revoke);
     // A refusal needs no action: the lease is gone, or the term is over, or the clock returns the
-    // lease again. So both outcomes end the revoke; but only a success ends the lease.
+    // lease again. Both outcomes complete the revoke, but only a success counts as an expiry.
     outcome.whenComplete((result, failure) -> {
       if (failure == null) {
         expired.increment();

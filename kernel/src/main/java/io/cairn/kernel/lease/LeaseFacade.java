@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lease service.
  *
- * <p>Grants and revokes are commands. Renewals and queries of the remaining time are answered by
- * the leader from its clock, without a command; any other member forwards them to the leader.
+ * <p>Grants and revokes are commands. Renewals and queries of the remaining time are served by the
+ * leader from its clock, without a command; any other member forwards them to the leader.
  */
 @ThreadSafe
 public final class LeaseFacade implements LeaseService, AutoCloseable {
@@ -275,7 +275,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     return renewer.answer(request);
   }
 
-  /** As above for the remaining time. */
+  /** Handles a forwarded request for the remaining time of a lease. */
   public CompletionStage<PeerAnswer> answer(PeerRequest.TimeToLive request) {
     return renewer.answer(request);
   }

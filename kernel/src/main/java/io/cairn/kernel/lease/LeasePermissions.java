@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the permissions of a user on all keys of a lease. A user that can revoke a lease, or keep
- * it alive, decides about the fate of its keys.
+ * it alive, controls the lifetime of its keys.
  *
  * <p>A lease may have very many keys, and gets more with each put. So the registry stores the last
  * user that was allowed to write all of them: while the same user attaches keys, none is checked
@@ -51,7 +51,7 @@ public final class LeasePermissions {
   }
 
   /**
-   * Whether a look at {@link #SHORT_KEYS} keys at most shows that {@code identity} may write every
+   * Whether checking at most {@link #SHORT_KEYS} keys shows that {@code identity} may write every
    * key of the lease.
    */
   boolean isSurelyWriter(AccessView access, Identity identity, long lease) {
@@ -64,12 +64,15 @@ public final class LeasePermissions {
     return rejectionFor(access, identity, few, Access.Write::new) == null && left[0] >= 0;
   }
 
-  /** As above on the apply lane, before {@code identity} attaches another key that it may write. */
+  /**
+   * Checks like {@link #rejectionToWrite}, on the apply lane, before {@code identity} attaches
+   * another key that it may write.
+   */
   public @Nullable Reason rejectionToAttach(AccessView access, Identity identity, long lease) {
     Reason refusal = rejectionToWrite(access, identity, lease);
     if (refusal == null) {
-      // If the credential grants roles, the name says nothing about what its owner may write, and
-      // the user stored before need not be permitted to write the key that is attached now.
+      // If the credential grants roles, the user name does not determine the permissions. The
+      // previously stored user may not be permitted to write the new key.
       leases.noteWriter(
           lease,
           identity.roles().isEmpty()

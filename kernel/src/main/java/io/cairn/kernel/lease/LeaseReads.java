@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs reads that may visit all leases, or all keys of one, on the read lanes: the calling thread
- * serves other clients or members, which would wait.
+ * Runs reads that may visit all leases, or all keys of one, on the read lanes. On the calling
+ * thread they would delay other clients or members.
  */
 @ThreadSafe
 final class LeaseReads {

@@ -69,12 +69,12 @@ public final class LeaseRegistry {
   // Guarded by itself.
   private final TreeMap<Long, Entry> leases = new TreeMap<>();
 
-  /** Adds a listener; before the first entry is applied. */
+  /** Adds a listener. Call it before the first entry is applied. */
   public void listen(Listener listener) {
     listeners.add(listener);
   }
 
-  /** Loads all leases from an engine. Once, at start. */
+  /** Loads all leases from an engine. Call it once, at start. */
   public void load(StorageView view) {
     synchronized (leases) {
       try (Cursor cursor = view.scan(Tables.LEASES, Bytes.EMPTY, Bytes.EMPTY)) {
@@ -87,8 +87,9 @@ public final class LeaseRegistry {
   }
 
   /**
-   * Takes over the content of {@code other}, which is not used afterwards. Apply lane, of a member
-   * that does not lead: a follower keeps no deadlines, and a later leader restarts all of them.
+   * Takes over the content of {@code other}, which is not used afterwards. Runs on the apply lane
+   * of a member that does not lead. A follower keeps no deadlines, and a later leader restarts all
+   * of them.
    */
   public void become(LeaseRegistry other) {
     synchronized (leases) {
@@ -119,7 +120,7 @@ public final class LeaseRegistry {
     }
   }
 
-  /** Whether {@code writer} was stored last. */
+  /** Whether {@code writer} is the last writer that was stored for the lease. */
   boolean isWriter(long id, Writer writer) {
     synchronized (leases) {
       Entry entry = leases.get(id);
@@ -194,7 +195,7 @@ public final class LeaseRegistry {
 
   /**
    * Records the remaining time of a lease; 0 restores its full TTL. Ignored if the lease does not
-   * exist, because it may have ended while the checkpoint was in flight. Apply lane.
+   * exist, because it may have been revoked while the checkpoint was in flight. Apply lane.
    */
   public void checkpoint(long id, long remainingSeconds, List<Mutation> mutations) {
     Lease noted;

@@ -37,17 +37,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A renewal promises the whole TTL from the moment of the request. So a majority has to confirm
  * afterwards that this member still leads: a later leader then begins to count later. An earlier
- * confirmation would not do, however recent it seems: members may have different election timeouts,
- * and the clock of a machine stands still while the machine is suspended.
+ * confirmation is not enough, however recent it seems: members may have different election
+ * timeouts, and the clock of a machine stops while the machine is suspended.
  */
 @ThreadSafe
 final class LeaseRenewer {
   private static final long APPLY_WAIT_NANOS = 1_000_000_000L;
 
-  /** The memory of a key in a response beside its bytes. */
+  /** The memory overhead of a key in a response. */
   private static final int KEY_BYTES = 64;
 
-  /** What the keys of a response may take with any memory. */
+  /** The keys of a response may take this many bytes with any memory budget. */
   private static final long KEYS_BYTES_MIN = 4 << 20;
 
   private final ServiceContext context;
@@ -77,7 +77,7 @@ final class LeaseRenewer {
     this.statePublisher = context.statePublisher();
     this.memberStatus = context.memberStatus();
     this.consensus = context.consensus();
-    // An eighth of the memory budget, as for other responses that are not sent while they are read.
+    // An eighth of the memory budget, as for other responses that are not streamed.
     this.keysBytesMax = Math.max(KEYS_BYTES_MIN, context.options().memory().cacheBytes());
   }
 
@@ -99,7 +99,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * As above for the remaining time. The requesting member checks the permission to see the keys.
+   * Handles another member's request for the remaining time. That member checks the permission to
+   * see the keys.
    */
   CompletionStage<PeerAnswer> answer(PeerRequest.TimeToLive request) {
     CompletableFuture<TimeToLive> found = new CompletableFuture<>();
@@ -116,7 +117,7 @@ final class LeaseRenewer {
    * Renews a lease.
    *
    * @param revision for the header of the response
-   * @param again runs instead of answering if this member no longer leads
+   * @param again runs instead of completing the response if this member no longer leads
    */
   void renew(long id, long revision, CompletableFuture<KeptAlive> answer, Runnable again) {
     whenConfirmed(answer, again, () -> renew(id, revision, answer, again, false));
@@ -228,7 +229,8 @@ final class LeaseRenewer {
     if (lease == null) {
       return CompletableFuture.completedFuture(unknown);
     }
-    // Before the deadline, which is gone if the lease has ended meanwhile.
+    // Read the keys before the deadline. If the lease is revoked meanwhile, the deadline is
+    // missing.
     List<Bytes> keys = withKeys ? findKeys(id) : List.of();
     Long left = clock.remainingMillis(id);
     if (left != null) {

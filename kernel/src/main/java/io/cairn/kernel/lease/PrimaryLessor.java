@@ -7,7 +7,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Decides when this member starts and stops to keep the deadlines of leases.
+ * Decides when this member starts and stops keeping the deadlines of leases.
  *
  * <p>Being the leader is not enough: entries of earlier terms may still have to be applied, among
  * them revokes of the former leader, and a keep-alive that is confirmed meanwhile would already be

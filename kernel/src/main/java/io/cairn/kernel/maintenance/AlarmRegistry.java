@@ -28,8 +28,8 @@ public final class AlarmRegistry {
       Comparator.comparing(Alarm::kind).thenComparing(Alarm::memberId, Long::compareUnsigned);
 
   /**
-   * An immutable state of the registry, with precomputed answers to the two questions that every
-   * write asks.
+   * An immutable state of the registry, with precomputed results of the two checks that every write
+   * makes.
    */
   private record Raised(List<Alarm> alarms, boolean noSpace, boolean corrupt) {
     static Raised of(List<Alarm> alarms) {
@@ -92,7 +92,7 @@ public final class AlarmRegistry {
   /**
    * Executes an alarm command.
    *
-   * @return the alarms concerned: those listed, raised (possibly again) or cleared
+   * @return the affected alarms: those listed, raised (possibly again) or cleared
    */
   public List<Alarm> apply(Alarm.Action action, Alarm alarm, List<Mutation> batch) {
     return switch (action) {

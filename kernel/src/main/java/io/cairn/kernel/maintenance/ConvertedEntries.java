@@ -6,7 +6,7 @@ import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.store.Bytes;
 import java.util.function.BinaryOperator;
 
-/** A cursor over a table whose values are stored in another format than etcd's. */
+/** A cursor over a table whose values are stored in a format other than etcd's. */
 @OnLane("owner")
 final class ConvertedEntries implements Cursor {
   private final Cursor stored;

@@ -131,8 +131,8 @@ final class DatabaseContent {
   }
 
   /**
-   * Without the version that the members agree on: etcd does not start below it, and restored
-   * members agree anew.
+   * Omits the agreed cluster version: an etcd older than that version would not start, and restored
+   * members agree on it again.
    */
   private NavigableMap<Bytes, Bytes> cluster() {
     NavigableMap<Bytes, Bytes> entries = new TreeMap<>();

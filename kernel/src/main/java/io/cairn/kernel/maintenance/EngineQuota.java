@@ -45,13 +45,13 @@ public final class EngineQuota implements Quota {
   private final Lane lane;
   private final EventLog log;
 
-  // Any thread adds, the lane subtracts; a cost that is added in between is counted once.
+  // Any thread adds, and the lane resets. A cost that is added concurrently is counted once.
   private final LongAdder admitted = new LongAdder();
-  // Whether a sample is scheduled or running; the thread that sets it schedules one.
+  // Whether a sample is scheduled; the thread that sets it schedules one.
   private final AtomicBoolean sampling = new AtomicBoolean();
-  // Written by the lane, read by all threads; `admitted` makes up for older values.
+  // Written by the lane, read by all threads; `admitted` compensates for a stale value.
   private volatile long sampledBytes;
-  // The pending raising of the alarm; guarded by this.
+  // The proposal in flight that raises the alarm; guarded by this.
   private @Nullable CompletableFuture<Void> raising;
 
   /** Samples on {@code lane}, starting now. */
@@ -144,7 +144,7 @@ public final class EngineQuota implements Quota {
     return mine;
   }
 
-  /** Also if raising the alarm has failed: the caller is over the quota all the same. */
+  /** Runs even if raising the alarm has failed, because the caller is over the quota anyway. */
   private void raised(CompletableFuture<Void> mine) {
     synchronized (this) {
       raising = null;

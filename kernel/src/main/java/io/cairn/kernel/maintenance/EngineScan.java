@@ -15,7 +15,7 @@ interface EngineScan<R> extends AutoCloseable {
   /** Starts to read a view, which the caller of this method closes. */
   @FunctionalInterface
   interface Opener<R> {
-    /** Throws {@link io.cairn.spi.store.StoreException} if the view cannot answer the request. */
+    /** Throws {@link io.cairn.spi.store.StoreException} if the view cannot serve the request. */
     EngineScan<R> open(StorageView view);
   }
 

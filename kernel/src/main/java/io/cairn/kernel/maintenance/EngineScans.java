@@ -24,9 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the requests that read large parts of the engine: hashes and backups. Each has a view of its
- * own, opened once the engine holds everything that was published before; all share the background
- * lane and take turns there.
+ * Runs the requests that read large parts of the engine: hashes and backups. Each has its own view,
+ * opened once the engine holds everything that was published before; all share the background lane
+ * and take turns there.
  */
 @ThreadSafe
 final class EngineScans {

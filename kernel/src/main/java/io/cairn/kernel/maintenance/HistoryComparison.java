@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Every member hashes the history that a compaction frees. The leader requests the hash of the
  * last compaction from the others, so the comparison reads no data of its own. If a majority
- * agrees, the others are at fault.
+ * agrees, the members that differ are at fault.
  *
  * <p>An operator can also make all members read all their data for a comparison, periodically or
  * before a member serves clients.
@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 public final class HistoryComparison {
   private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-  /** The time limit if members read all their data. */
+  /** The timeout of a comparison in which members read all their data. */
   private static final long CONTENT_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
   /** Reported as the member at fault if there is no majority that would identify it. */
@@ -81,7 +81,7 @@ public final class HistoryComparison {
     context.background().execute(() -> stopped = true);
   }
 
-  /** Answers a request of the leader. */
+  /** Serves a request of the leader. */
   public CompletionStage<PeerAnswer> answer(PeerRequest.CompactionHash question) {
     Outcome hash = hashes.find(question.revision());
     return CompletableFuture.completedFuture(hash == null ? new PeerAnswer.NotNow() : wire(hash));
@@ -154,18 +154,18 @@ public final class HistoryComparison {
   }
 
   /**
-   * What members hold at one revision.
+   * The hashes of the members' data at one revision.
    *
    * @param own the hash of this member
-   * @param hashes those of all members
+   * @param hashes the hashes of all members
    */
   private record Content(Outcome own, Hashes hashes) {}
 
   /**
-   * What members have answered.
+   * The members' responses.
    *
-   * @param members how many have been asked, this one among them
-   * @param known the hashes of those that know it, by the member's id
+   * @param members how many members were asked, including this one
+   * @param known the hashes that members reported, by member id
    */
   private record Hashes(int members, Map<Long, Integer> known) {}
 
@@ -179,7 +179,7 @@ public final class HistoryComparison {
         });
   }
 
-  /** The members that hold other data than this one, as far as they answer. */
+  /** The responding members whose data differs from this member's. */
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
         .thenApply(content ->
@@ -189,7 +189,7 @@ public final class HistoryComparison {
                 .toList());
   }
 
-  /** Answers with the hash of everything, once this member has applied that revision. */
+  /** Responds with the hash of all data, once this member has applied that revision. */
   public CompletionStage<PeerAnswer> answer(PeerRequest.ContentHash question) {
     return context
         .barrier()
@@ -199,8 +199,8 @@ public final class HistoryComparison {
   }
 
   /**
-   * Asks all members for their hash. One that does not answer, does not know it, or has another
-   * compact revision, is left out.
+   * Asks all members for their hash. A member is omitted if it does not respond, does not have the
+   * hash, or has a different compact revision.
    */
   private CompletableFuture<Hashes> ask(Outcome own, PeerRequest question, long timeoutNanos) {
     Map<Long, CompletableFuture<PeerAnswer>> answers = new TreeMap<>();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The hash over the history of keys up to a revision R, equal on all members and to etcd's.
  *
  * <p>{@link RecordHasher} decides which records are included. It needs the index, whose view is
- * pinned for one step only, because a long one would keep pages in use; the caller ensures that
- * nothing above the compact revision is freed meanwhile.
+ * pinned for one step only, because a long-lived view would keep pages in use; the caller ensures
+ * that nothing above the compact revision is freed meanwhile.
  */
 @OnLane("background")
 final class HistoryHash implements EngineScan<Outcome> {
@@ -65,7 +65,7 @@ final class HistoryHash implements EngineScan<Outcome> {
    * Starts to hash {@code view} up to {@code wanted}, 0 for all of it.
    *
    * @param indexes provides the newest state of the index, pinned
-   * @throws StoreException if the view holds less, or has been compacted beyond
+   * @throws StoreException if {@code wanted} is a future or a compacted revision
    */
   static HistoryHash open(StorageView view, Supplier<IndexView> indexes, long wanted) {
     StoredNumbers numbers = StoredNumbers.of(view);
@@ -84,8 +84,8 @@ final class HistoryHash implements EngineScan<Outcome> {
    * Starts to hash the history that a compaction to {@code revision} is about to free, as it was
    * readable before, with the compact revision {@code floor}.
    *
-   * @param bytesMax the most bytes to hash; a longer history is refused as too large. The same on
-   *     all members, which hash the same records
+   * @param bytesMax the most bytes to hash; a longer history is refused as too large. The outcome
+   *     is equal on all members, because they hash the same records
    */
   static HistoryHash beforeFreeing(
       StorageView view, Supplier<IndexView> indexes, long floor, long revision, long bytesMax) {
@@ -104,7 +104,7 @@ final class HistoryHash implements EngineScan<Outcome> {
     }
   }
 
-  /** etcd's answer for a negative revision: the hash of no records. */
+  /** etcd's response for a negative revision: the hash of no records. */
   static Outcome ofNothing(long floor, long wanted) {
     return new Outcome(new RecordHasher(floor, wanted, false).hash(), floor, wanted);
   }

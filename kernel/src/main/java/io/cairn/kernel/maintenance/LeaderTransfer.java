@@ -73,7 +73,7 @@ final class LeaderTransfer {
                 field("current-leader-member-id", MemberIds.text(successor))));
   }
 
-  /** Completes when {@code target} leads; fails when the call ends before. */
+  /** Completes when {@code target} leads; fails if the call ends first. */
   CompletableFuture<Void> to(long target, Caller.Call call) {
     if (!memberStatus.leadership().self()) {
       return StoreFutures.refused(new Reason.NotLeader());

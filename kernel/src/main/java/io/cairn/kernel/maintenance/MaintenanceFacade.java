@@ -56,8 +56,8 @@ public final class MaintenanceFacade implements MaintenanceService {
       RequestMetrics metrics) {}
 
   /**
-   * The longest history that is hashed before a compaction frees it: reading it takes some
-   * hundredths of a second.
+   * The longest history that is hashed before a compaction frees it: reading it takes tens of
+   * milliseconds.
    */
   private static final long COMPACTION_HASH_BYTES_MAX = 16 << 20;
 
@@ -86,7 +86,7 @@ public final class MaintenanceFacade implements MaintenanceService {
   }
 
   /**
-   * Ends hashes and backups. Completes when none of them has a view of the engine any more; the
+   * Cancels hashes and backups. Completes when none of them has a view of the engine any more; the
    * background lane must run until then.
    */
   public CompletableFuture<Void> stop() {
@@ -187,7 +187,7 @@ public final class MaintenanceFacade implements MaintenanceService {
     return administer(caller, () -> parts.metrics().revisionHash(() -> hashKvAt(caller, revision)));
   }
 
-  /** As {@link #hashKv}, for members that compare themselves; learners take part. */
+  /** Computes the hash of {@link #hashKv} for a comparison between members. Learners take part. */
   CompletableFuture<KvHash> hashForComparison(long revision) {
     return parts.metrics().revisionHash(() -> hashKvAt(Caller.LOCAL, revision));
   }

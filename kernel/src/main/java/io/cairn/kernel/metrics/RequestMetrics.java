@@ -29,7 +29,7 @@ public final class RequestMetrics {
   private final Histogram backups = Histogram.ofSeconds(0.01, 17);
   private final LongAdder failedProposals = new LongAdder();
 
-  /** Measures with {@code time}, and logs what takes longer than {@code slowNanos}. */
+  /** Measures with {@code time}, and logs requests that take longer than {@code slowNanos}. */
   public RequestMetrics(TimeSource time, EventLog log, long slowNanos) {
     this.log = log;
     this.slowNanos = slowNanos;
@@ -41,7 +41,7 @@ public final class RequestMetrics {
     return time.nanos();
   }
 
-  /** A request has been answered. */
+  /** Records a completed request. */
   public void ended(OperationKind kind, long begunNanos, boolean success) {
     long nanos = time.nanos() - begunNanos;
     times.of(kind, success).record(nanos);
@@ -57,7 +57,7 @@ public final class RequestMetrics {
     }
   }
 
-  /** As above for a request whose response may come later. */
+  /** Records a request when its response completes, which may be later. */
   public <R> CompletableFuture<R> ending(
       OperationKind kind, long begunNanos, CompletableFuture<R> answer) {
     if (answer.isDone()) {

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Copies the tables of an engine without a writer, and compares two engines.
+ * Copies the tables of an engine that has no writer, and compares two engines.
  *
  * <p><b>Blocking.</b> As long as it takes to read and write everything. <b>Failure.</b> {@link
  * StorageException}; a record that does not match its checksum is {@link StorageException.Damaged},

@@ -51,7 +51,7 @@ public record KernelOptions(
    * @param learnersMax the most learners
    * @param leaseCheckpoints whether the leader records the remaining time of long leases
    * @param corruptionAlarms whether members whose history differs from the others' raise an alarm,
-   *     which ends writes; otherwise the difference is only logged
+   *     which stops writes; otherwise the difference is only logged
    * @param joinedMembers the members that this one learned of when it joined, used until its
    *     registry has them
    * @param comparisons how often the leader compares the members' data
@@ -71,7 +71,7 @@ public record KernelOptions(
       joinedMembers = List.copyOf(joinedMembers);
     }
 
-    /** Comparing data as often as etcd does without options. */
+    /** Uses etcd's default intervals for comparing data. */
     public Cluster(
         String name,
         List<String> clientUrls,
@@ -91,7 +91,7 @@ public record KernelOptions(
           Comparisons.DEFAULT);
     }
 
-    /** Without alarms for members whose history differs. */
+    /** Raises no alarms for members whose history differs. */
     public Cluster(
         String name,
         List<String> clientUrls,
@@ -117,16 +117,11 @@ public record KernelOptions(
    * @param contentNanos the interval for all data, which all members then read; 0 disables it
    */
   public record Comparisons(long freedNanos, long contentNanos) {
-    /** As in etcd without options. */
+    /** etcd's default intervals. */
     public static final Comparisons DEFAULT = new Comparisons(60_000_000_000L, 0);
   }
 
-  /**
-   * The durations from which slow work is logged.
-   *
-   * @param applyNanos for a batch of entries
-   * @param requestNanos for a request, from its first check to its response
-   */
+  /** The thresholds above which slow operations are logged. */
   public record Warnings(long applyNanos, long requestNanos) {
     /** Logs nothing. */
     public static final Warnings NONE = new Warnings(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -153,10 +148,10 @@ public record KernelOptions(
     /** Everything. */
     record Everything() implements Retention {}
 
-    /** The revisions that were current within the last {@code nanos}, which are positive. */
+    /** The revisions that were current within the last {@code nanos}, a positive duration. */
     record Period(long nanos) implements Retention {}
 
-    /** The last {@code count} revisions, which is positive. */
+    /** The last {@code count} revisions. The count is positive. */
     record Revisions(long count) implements Retention {}
   }
 
@@ -168,12 +163,12 @@ public record KernelOptions(
    * @param indexBytes the size of the key index at which puts are refused
    */
   public record Memory(long recentBytes, long cacheBytes, long indexBytes) {
-    /** Without a limit on the key index. */
+    /** Sets no limit on the key index. */
     public Memory(long recentBytes, long cacheBytes) {
       this(recentBytes, cacheBytes, Long.MAX_VALUE);
     }
 
-    /** The same with a limit on the key index. */
+    /** A copy with a limit on the key index. */
     public Memory withIndexBytes(long limit) {
       return new Memory(recentBytes, cacheBytes, limit);
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Executes requests that only the leader can answer: on this member if it leads, otherwise by a
+ * Executes requests that only the leader can serve: on this member if it leads, otherwise by a
  * request to the leader. It retries until the request timeout while there is no leader or no
  * response, so the requests must be idempotent.
  */
@@ -33,8 +33,8 @@ public final class LeaderForwarder {
    */
   public interface Work<R> {
     /**
-     * Executes it on this member: completes {@code answer} sooner or later, or runs {@code again}
-     * if this member no longer leads.
+     * Executes it on this member: completes {@code answer} eventually, or runs {@code again} if
+     * this member no longer leads.
      */
     void here(CompletableFuture<R> answer, Runnable again);
 
@@ -42,9 +42,9 @@ public final class LeaderForwarder {
     PeerRequest request();
 
     /**
-     * Converts the leader's answer to the result; may fail with {@link StoreException}.
+     * Converts the leader's response to the result; may fail with {@link StoreException}.
      *
-     * @throws IllegalArgumentException if the answer does not match the request
+     * @throws IllegalArgumentException if the response does not match the request
      */
     CompletableFuture<R> elsewhere(PeerAnswer answer);
   }
@@ -74,8 +74,8 @@ public final class LeaderForwarder {
     this.time = context.time();
     KernelOptions options = context.options();
     this.timeoutNanos = options.requestTimeoutMillis() * NANOS_PER_MILLI;
-    // Bounded, so that a leader that hangs leaves time for the next one to answer. A leader may
-    // take a second to apply its committed entries.
+    // An attempt has its own timeout, so that a hung leader leaves time for its successor to
+    // respond. A leader may take a second to apply its committed entries.
     this.attemptNanos = (2L * options.electionMillis() + 1000) * NANOS_PER_MILLI;
   }
 

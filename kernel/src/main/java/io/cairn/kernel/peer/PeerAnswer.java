@@ -5,10 +5,10 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import java.util.List;
 
-/** The answer of a kernel to a {@link PeerRequest}. */
+/** The response of a kernel to a {@link PeerRequest}. */
 public sealed interface PeerAnswer {
   /**
-   * The lease lasts for that long from now on.
+   * The lease lasts for this long from now on.
    *
    * @param ttlSeconds 0 if the lease does not exist
    */

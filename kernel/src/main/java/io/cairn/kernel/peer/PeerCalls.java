@@ -12,12 +12,12 @@ import java.util.concurrent.CompletionStage;
 /** Sends requests to the kernels of other members, and receives theirs. */
 @ThreadSafe
 public final class PeerCalls {
-  /** Answers requests of other members. */
+  /** Serves requests of other members. */
   @FunctionalInterface
   public interface Server {
     /**
-     * Answers one request; must not block. A stage that fails with a {@link StoreException} is a
-     * refusal; any other failure counts as no answer.
+     * Serves one request; must not block. A stage that fails with a {@link StoreException} is a
+     * refusal; any other failure counts as no response.
      */
     CompletionStage<PeerAnswer> answer(PeerRequest request);
   }

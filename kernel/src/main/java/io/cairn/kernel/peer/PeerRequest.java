@@ -19,14 +19,14 @@ public sealed interface PeerRequest {
   /** Requests the hash of the history that the compaction to {@code revision} has freed. */
   record CompactionHash(long revision) implements PeerRequest {}
 
-  /** The hash of everything that there is at {@code revision}. */
+  /** Requests the hash of all data at {@code revision}. */
   record ContentHash(long revision) implements PeerRequest {}
 
   /** Requests the limits on what the member keeps in memory. */
   record MemoryLimits() implements PeerRequest {}
 
   /**
-   * The command with {@code requestId}, which is on its way, belongs to a request that is followed.
+   * The command with {@code requestId}, which is in flight, belongs to a traced request.
    *
    * @param context the trace
    */

@@ -15,16 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Follows traced requests to the leader.
+ * Propagates the traces of requests to the leader.
  *
  * <p>A command cannot carry a trace, because its content must not depend on tracing. So the member
- * that proposes it sends the trace to the leader beside it, under the command's request id. The
- * leader's part ends when it applies a command with this id. Such a note may be lost; then the
+ * that proposes it sends the trace to the leader in a separate note, under the command's request
+ * id. The leader's part ends when it applies a command with this id. The note may be lost; then the
  * trace lacks the leader's part.
  */
 @ThreadSafe
 public final class ProposalTraces implements ProposalObserver {
-  /** Commands that never came, or had been applied before their note, must not pile up. */
+  /** Bounds the notes whose commands never arrived, or were applied before the note. */
   private static final int EXPECTED_MAX = 1024;
 
   private static final int APPLIED_KNOWN = 256;
@@ -35,12 +35,12 @@ public final class ProposalTraces implements ProposalObserver {
   private final MemberStatus memberStatus;
   private final PeerCalls calls;
 
-  /** The leader's parts of requests that other members have, by request id. */
+  /** The leader's spans of requests that other members received, by request id. */
   private final Map<Long, TracedRequest> expected = new ConcurrentHashMap<>();
 
   /**
-   * The last commands that were applied here, because a note may arrive after its command. Apply
-   * writes this before it looks for the note; the thread that receives a note looks here
+   * The last commands that were applied here, because a note may arrive after its command. The
+   * apply lane writes this before it looks for the note; the thread that receives a note looks here
    * afterwards. So one of the two ends the request.
    */
   private final AtomicLongArray applied = new AtomicLongArray(APPLIED_KNOWN);
@@ -73,7 +73,7 @@ public final class ProposalTraces implements ProposalObserver {
     var _ = answer.whenComplete((_, _) -> request.event("Receive raft result"));
   }
 
-  /** Takes note of a command that another member has proposed. */
+  /** Records the trace of a command that another member has proposed. */
   public CompletionStage<PeerAnswer> answer(PeerRequest.Trace note) {
     TracedRequest request = tracer.resume("raft proposal", note.context());
     if (request != null) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Requests between the kernels of two members: those that only the leader can answer, and waiting
+ * Requests between the kernels of two members: those that only the leader can serve, and waiting
  * for a leader.
  *
  * <p>It knows neither leases nor the registry of members, only the messages about them, and it

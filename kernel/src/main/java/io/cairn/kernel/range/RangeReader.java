@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * the index; records are fetched last, and only those that are returned. Requests in key order
  * without filters stop at the limit, and their count comes from the subtree counts.
  *
- * <p>Three quirks of etcd are kept. A request with a limit and sort order NONE, but another target
- * than the key, sorts only the first keys in key order. Keys-only answers come from the index and
+ * <p>Three quirks of etcd are kept. A request with a limit and sort order NONE, but a target other
+ * than the key, sorts only the first keys in key order. Keys-only responses come from the index and
  * so have no lease, unless the request sorts by value. The count ignores filters.
  */
 @OnLane("owner")
@@ -45,7 +45,7 @@ public final class RangeReader {
 
   private static final int KEY_BYTES = 80;
 
-  /** The memory of a row that is sorted by its value, beside its record. */
+  /** The memory of a row that is sorted by its value, excluding its record. */
   private static final int VALUE_ROW_BYTES = 120;
 
   private final IndexReader index;
@@ -297,7 +297,7 @@ public final class RangeReader {
     }
   }
 
-  /** Collects the answer, fetching records in chunks. */
+  /** Collects the response, fetching records in chunks. */
   private final class Collector {
     private final RecordSource source;
     private final List<Bytes> kvs;
@@ -306,7 +306,7 @@ public final class RangeReader {
     private final int[] subs;
     private final @Nullable Bytes[] records;
 
-    /** The bytes behind which pending records may be left out. */
+    /** Pending records may be omitted once this many bytes are collected. */
     private long bytesMin = Long.MAX_VALUE;
 
     private int pending;
@@ -353,7 +353,7 @@ public final class RangeReader {
       return pending < mains.length || flush();
     }
 
-    /** Fetches what is pending; false if the source gave up. */
+    /** Fetches the pending records; false if the source gave up. */
     boolean flush() {
       if (pending == 0) {
         return true;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The source of a range's records, which it fetches in chunks. It can also stop the read. */
 public interface RecordSource {
   /**
-   * Finds the records of the first {@code count} revisions, all of them.
+   * Fetches all records of the first {@code count} revisions.
    *
    * @return false if they are not available without blocking, which ends the read without a result
    * @throws io.cairn.spi.store.StoreException if the read is refused, for example because its
@@ -16,9 +16,9 @@ public interface RecordSource {
   boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 
   /**
-   * As {@link #fetch}, but may stop once the records have {@code bytesMin} bytes.
+   * Works like {@link #fetch}, but may stop once the records have {@code bytesMin} bytes.
    *
-   * @return how many of the first records were found; 0 instead of false
+   * @return how many of the first records were found; 0 if they are not available without blocking
    */
   default int fetchSome(
       long bytesMin, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
@@ -26,8 +26,7 @@ public interface RecordSource {
   }
 
   /**
-   * Called now and then with the additional memory that the read takes beside records: keys and
-   * rows.
+   * Called periodically with the additional memory that the read takes for keys and rows.
    *
    * @return false if that is too much, which ends the read without a result
    * @throws io.cairn.spi.store.StoreException if the read is refused, because it takes too much or

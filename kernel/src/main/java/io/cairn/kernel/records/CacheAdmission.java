@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether records that came from the engine are worth more memory. They are if the same
- * records keep coming; a scan that reads each record once should take none.
+ * records are read repeatedly; a scan that reads each record once should take none.
  *
  * <p>A sample of the records is remembered, about one in 256 KiB, chosen by revision so that a
- * record is in the sample either always or never. Each one that comes again earns credit for
+ * record is in the sample either always or never. Each one that is read again earns credit for
  * sixteen times as many bytes, and admitted records use it up. So all records are admitted once a
  * sixteenth of them are repeats.
  */
@@ -22,7 +22,7 @@ final class CacheAdmission {
   private static final long REPEAT_CREDIT_BYTES = 16L * SAMPLE_BYTES;
   private static final long CREDIT_BYTES_MAX = 8 * REPEAT_CREDIT_BYTES;
 
-  /** Samples of 8 GiB of records. */
+  /** Enough samples for 8 GiB of records. */
   private static final int SAMPLES_BITS = 15;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -31,10 +31,11 @@ final class CacheAdmission {
   private final long windowSeconds;
   private final AtomicLong creditBytes = new AtomicLong();
 
-  // Guarded by this; created on first use. A word has a fingerprint, and the second of the read.
+  // Guarded by this; created on first use. A word has a fingerprint, and the time of the read in
+  // seconds.
   private long @Nullable [] samples;
 
-  /** A record counts as a repeat if it comes again within {@code windowNanos}. */
+  /** A record counts as a repeat if it is read again within {@code windowNanos}. */
   CacheAdmission(TimeSource time, long windowNanos) {
     this.time = time;
     this.windowSeconds = windowNanos / NANOS_PER_SECOND;

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * One MiB outside the heap that holds records of a {@link CacheShard}, one behind the other. A
- * record has its main revision (8 bytes), its sub revision (4), its length and a bit that says
- * whether it was read (4), then its bytes, padded to a multiple of eight.
+ * One MiB outside the heap that holds records of a {@link CacheShard}, back to back. A record has
+ * its main revision (8 bytes), its sub revision (4), its length and a bit that says whether it was
+ * read (4), then its bytes, padded to a multiple of eight.
  *
  * <p><b>Threads.</b> Used under the lock of its shard.
  */
@@ -32,12 +32,12 @@ final class CacheSegment implements AutoCloseable {
   private int used;
   private long writtenNanos;
 
-  /** The room that a record of {@code length} takes. */
+  /** The space that a record of {@code length} takes. */
   static int sizeOf(int length) {
     return (HEADER + length + Long.BYTES - 1) & -Long.BYTES;
   }
 
-  /** The number of the segment that a place is in. */
+  /** The number of the segment that contains a place. */
   static int numberOf(int place) {
     return place >>> OFFSET_BITS;
   }
@@ -61,7 +61,7 @@ final class CacheSegment implements AutoCloseable {
     this.number = number;
   }
 
-  /** The offset behind the last record. */
+  /** The offset after the last record. */
   int used() {
     return used;
   }
@@ -75,7 +75,7 @@ final class CacheSegment implements AutoCloseable {
     return writtenNanos;
   }
 
-  /** Makes all room free. The records stay readable until they are overwritten. */
+  /** Marks the whole segment as free. The records stay readable until they are overwritten. */
   void rewind() {
     used = 0;
   }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A part of the {@link SecondaryCache}: a queue of segments, and a table of their records.
  *
- * <p>Records are appended to the newest segment. To make room, and when it has grown old, the
- * oldest segment is swept: the records that were read since they were written move to the end of
+ * <p>Records are appended to the newest segment. The oldest segment is swept when space is needed
+ * or when it has grown old: the records that were read since they were written move to the end of
  * the queue, and the others are evicted.
  *
  * <p><b>Threads.</b> Readers copy a record under the read lock, so no memory is in use when it is

@@ -15,9 +15,9 @@ import java.lang.invoke.VarHandle;
  * chunk is skipped, and overwritten when a new entry needs its place. One writer at a time; readers
  * read words.
  *
- * <p>Eight consecutive revisions have their homes in one line of the processor's cache, and probing
- * goes from line to line. So a run of records, as a flush inserts it and a range looks for it,
- * waits for memory once per eight records.
+ * <p>Eight consecutive revisions have their home slots in one CPU cache line, and probing goes from
+ * line to line. So a flush or a range over consecutive records has one cache miss per eight
+ * records.
  */
 final class CacheSlots {
 
@@ -61,7 +61,7 @@ final class CacheSlots {
     long h = (main >>> LINE_BITS) * 0x9e37_79b9_7f4a_7c15L + sub * 0xc2b2_ae3d_27d4_eb4fL;
     h = (h ^ (h >>> 32)) * 0xd6e8_feb8_6659_fd93L;
     h ^= h >>> 32;
-    // Rotated, so that every eighth revision alone does not crowd one word of all lines.
+    // Rotate, so that a pattern of every eighth revision does not crowd the same word of all lines.
     return (h & ~IN_LINE) | ((h + main) & IN_LINE);
   }
 
@@ -69,13 +69,15 @@ final class CacheSlots {
     return (int) hash & mask;
   }
 
-  /** The same word of the next line; after the last line, the next word of the first. */
+  /**
+   * Steps to the same word of the next line, or from the last line to the next word of the first.
+   */
   int next(int i) {
     int next = i + LINE_WORDS;
     return next <= mask ? next : (next + 1) & IN_LINE;
   }
 
-  /** Reads an entry; what was written before it was set is visible afterwards. */
+  /** Reads an entry; writes that preceded its store are visible afterwards. */
   long get(int i) {
     return (long) WORD.getAcquire(words, (long) i * Long.BYTES);
   }
@@ -112,7 +114,8 @@ final class CacheSlots {
   }
 
   void clear() {
-    // In pieces: a garbage collection cannot begin during a fill, and all threads wait for it.
+    // Clear in pieces: a garbage collection cannot begin during a fill, and all threads wait for
+    // it.
     for (long at = 0; at < words.byteSize(); at += CLEARED_BYTES) {
       words.asSlice(at, Math.min(CLEARED_BYTES, words.byteSize() - at)).fill((byte) 0);
     }

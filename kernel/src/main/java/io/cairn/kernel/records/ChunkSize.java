@@ -7,9 +7,9 @@ import io.cairn.spi.environment.Scale;
  * The lengths of the arrays that hold records.
  *
  * <p>A collector that divides the heap into regions neither copies nor moves an array that fills
- * regions of its own, and frees it without looking at anything else. So the arrays are as long as
- * whole regions of 2 MiB less the array's header: with a few bytes more, each would take another
- * region and leave it empty.
+ * whole regions, and frees it without scanning other objects. So the arrays are as long as whole
+ * regions of 2 MiB minus the array's header: with a few bytes more, each would take another region
+ * and leave it empty.
  */
 final class ChunkSize {
   private static final int REGION = 2 << 20;
@@ -31,7 +31,7 @@ final class ChunkSize {
     return length > REGION / 2 - HEADER ? USUAL : length;
   }
 
-  /** The length for a record of {@code bytes}, more than the usual chunk of its owner. */
+  /** The length for a record of {@code bytes}that exceeds the usual chunk of its owner. */
   static int forLarge(int bytes) {
     if (bytes <= USUAL) {
       return bytes; // Its owner's chunks are smaller than a region.

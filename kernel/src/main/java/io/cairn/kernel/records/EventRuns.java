@@ -20,7 +20,7 @@ public final class EventRuns {
   private long bytes;
 
   /** Appends a run. */
-  @SuppressWarnings("ReferenceEquality") // runs are joined if they lie in the very same array
+  @SuppressWarnings("ReferenceEquality") // Runs are joined only within the same array.
   public void add(Bytes run) {
     bytes += run.length();
     if (run.array() == array && run.offset() == to) {
@@ -37,12 +37,12 @@ public final class EventRuns {
    * A position for {@link #rewind}.
    *
    * @param sealed the runs that will not grow any more
-   * @param open the run that may, possibly empty
+   * @param open the run that may still grow, possibly empty
    * @param bytes the number of bytes gathered
    */
   public record Mark(int sealed, Bytes open, long bytes) {}
 
-  /** The present state. */
+  /** The current position. */
   public Mark mark() {
     return new Mark(runs.size(), Bytes.of(array, from, to - from), bytes);
   }

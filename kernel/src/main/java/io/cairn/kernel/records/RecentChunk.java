@@ -4,8 +4,8 @@ package io.cairn.kernel.records;
 /**
  * A part of {@link RecentLog}: one array with framed records and their {@link RecordTable}.
  *
- * <p>Written by the apply lane only. Readers look at the records before the end of the {@link
- * RecentView} they hold, whose publication orders what was written before it.
+ * <p>Written by the apply lane only. Readers access the records before the end of the {@link
+ * RecentView} they hold. Publishing the view makes the earlier writes visible.
  */
 final class RecentChunk {
   private static final byte[] RELEASED = {};
@@ -19,7 +19,7 @@ final class RecentChunk {
   /** Writer only; a view has its own reference to the array. */
   byte[] data;
 
-  /** Bytes and records written. Writer only; readers go by their view. */
+  /** Bytes and records written. Writer only; readers use their view. */
   int used;
 
   int records;
@@ -38,7 +38,7 @@ final class RecentChunk {
     return frameLength <= data.length - used - (records + 1) * RecordTable.ROW_BYTES;
   }
 
-  /** Enters the record whose frame has been written at {@link #used}. */
+  /** Registers the record whose frame has been written at {@link #used}. */
   void enter(long main, boolean tombstone, boolean creation, int header, int frameLength) {
     RecordTable.setRecord(data, records, used, header, tombstone, creation);
     if (main != lastMain) {
@@ -57,8 +57,9 @@ final class RecentChunk {
   }
 
   /**
-   * Gives up the array, which then lives as long as views and slices refer to it. This object may
-   * be an old one, and the garbage collector would keep its array until the next marking.
+   * Releases the array, which then lives as long as views and slices refer to it. This object may
+   * be in the old generation, and the garbage collector would keep its array until the next
+   * marking.
    */
   void release() {
     data = RELEASED;

@@ -80,7 +80,7 @@ public final class RecentCursor {
     return main;
   }
 
-  /** The record's place within its revision. */
+  /** The record's position within its revision. */
   public int sub() {
     return sub;
   }
@@ -115,7 +115,7 @@ public final class RecentCursor {
     return view.frame(chunk, number);
   }
 
-  /** The position behind the record. */
+  /** The position after the record. */
   public long end() {
     Bytes event = event();
     return view.chunk(chunk).startPosition + event.offset() + event.length();

@@ -14,13 +14,13 @@ import java.util.Arrays;
  * read them, and they are the newest part of the value cache.
  *
  * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
- * that any stretch of the log is a run that a transport can copy as it is. The stored record is a
- * slice of the event: of a put the whole key-value, of a deletion its first field, because the
- * event's key-value has the modification revision behind the key.
+ * that any range of the log is a run that a transport can copy as it is. The stored record is a
+ * slice of the event: the whole key-value for a put, and only its first field for a deletion,
+ * because the event's key-value has the modification revision after the key.
  *
- * <p>Records lie one behind the other in arrays of about 2 MiB ({@link ChunkSize}; a larger record
+ * <p>Records are stored back to back in arrays of about 2 MiB ({@link ChunkSize}; a larger record
  * gets a larger array). Arrays are dropped, oldest first, when the log exceeds its budget and they
- * have been flushed; slices that are still in use keep theirs alive, so readers need no pins.
+ * have been flushed; slices that are still in use keep their arrays alive, so readers need no pins.
  *
  * <p><b>Threads.</b> The apply lane appends and publishes; the lane that commits to the engine
  * calls {@link #flushed}; any thread reads {@link #published}.
@@ -40,7 +40,7 @@ public final class RecentLog {
 
   /**
    * Written by the lane that commits to the engine, one at a time; read by the apply lane, which
-   * drops what lies before it.
+   * drops the records before it.
    */
   private volatile long flushedPosition;
 
@@ -67,7 +67,7 @@ public final class RecentLog {
 
   // ---- apply lane
 
-  /** Appends a put and returns its stored record. Revisions and subs must follow on each other. */
+  /** Appends a put and returns its stored record. Revisions and subs must be consecutive. */
   public Bytes appendPut(
       Bytes key, long createRevision, long main, int sub, long version, Bytes value, long lease) {
     int kvLength = KeyValueFormat.size(key, createRevision, main, version, value, lease);
@@ -139,7 +139,7 @@ public final class RecentLog {
     lastSub = sub;
   }
 
-  /** The position behind the last record appended, published or not. */
+  /** The position after the last record appended, published or not. */
   public long end() {
     if (chunks.length == 0) {
       return published.end();
@@ -153,7 +153,7 @@ public final class RecentLog {
     return new RecentView(chunks, lastMain, lastSub, end());
   }
 
-  /** Makes what was appended visible, and drops old flushed arrays beyond the budget. */
+  /** Makes the appended records visible, and drops old flushed arrays beyond the budget. */
   public RecentView publish() {
     drop(true);
     RecentView view = new RecentView(chunks, lastMain, lastSub, end());
@@ -189,9 +189,9 @@ public final class RecentLog {
   }
 
   /**
-   * Where the revisions end that begin before chunk {@code c}. Once it is the first, readers look
-   * for all of them in the engine, also for the one that the chunk continues: with only a part of
-   * it there, a watcher would miss its other events.
+   * The end of the revisions that begin before chunk {@code c}. Once that chunk is the first,
+   * readers look for all these revisions in the engine, including the one that the chunk continues.
+   * If the engine had only a part of it, a watcher would miss its other events.
    */
   private long endOfRevisionsBefore(int c) {
     RecentChunk chunk = chunks[c];
@@ -206,7 +206,7 @@ public final class RecentLog {
   }
 
   /**
-   * Drops all records and continues behind {@code revision}, after a state was received from
+   * Drops all records and continues after {@code revision}, once a snapshot has been received from
    * another member. No flush is running, and the dropped records need none.
    */
   public RecentView restart(long revision) {
@@ -251,7 +251,7 @@ public final class RecentLog {
 
   /** The bytes of published records that have not been flushed. */
   public long unflushedBytes() {
-    // In this order, so that the difference is not negative.
+    // Read in this order, so that the difference is not negative.
     long flushed = flushedPosition;
     return Math.max(0, published.end() - flushed);
   }

@@ -20,8 +20,9 @@ public final class RecentView {
   private final RecentChunk[] chunks;
 
   /**
-   * The chunks' arrays. Each view lists them anew: a list that many views share would grow old, and
-   * keep dropped arrays in the heap until the garbage collector's next marking.
+   * The chunks' arrays. Each view lists them anew: a list that many views share would be promoted
+   * to the old generation, and keep dropped arrays in the heap until the garbage collector's next
+   * marking.
    */
   private final byte[][] arrays;
 
@@ -29,7 +30,10 @@ public final class RecentView {
   private final int lastSub;
   private final long end;
 
-  /** The records of the last chunk that belong to this view; all of the others'. */
+  /**
+   * The number of the last chunk's records that belong to this view. Other chunks belong to it
+   * completely.
+   */
   private final int lastRecords;
 
   RecentView(RecentChunk[] chunks, long lastMain, int lastSub, long end) {
@@ -57,7 +61,7 @@ public final class RecentView {
     return lastMain;
   }
 
-  /** The position behind the last record. */
+  /** The position after the last record. */
   public long end() {
     return end;
   }
@@ -94,7 +98,7 @@ public final class RecentView {
 
   /**
    * A cursor over the records from {@code position} on, which must be where a record begins or the
-   * end, and must not have been dropped (what is not flushed never is).
+   * end, and must not have been dropped (unflushed records are never dropped).
    */
   public RecentCursor fromPosition(long position) {
     for (int c = chunks.length - 1; c >= 0; c--) {

@@ -36,7 +36,7 @@ public final class RecordFormat {
     this.nameBytes = name.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** The value to store under {@code key} for {@code content}, in an array of its own. */
+  /** The value to store under {@code key} for {@code content}, in a new array. */
   public Bytes seal(Bytes key, Bytes content) {
     byte[] value = new byte[CHECKSUM + content.length()];
     content.copyTo(value, CHECKSUM);

@@ -11,8 +11,8 @@ import java.nio.ByteOrder;
  *
  * <p>Records fill the array from its start, and their rows from its end. Row n describes record n.
  * It also names the first record of the chunk's n-th revision, since no revision is without
- * records. In arrays of their own, the tables would be most of what the garbage collector copies
- * and promotes.
+ * records. As separate arrays, the tables would be most of what the garbage collector copies and
+ * promotes.
  */
 final class RecordTable {
   /** The start of the frame (4), the first record of a revision (4), the marks (1). */
@@ -38,7 +38,7 @@ final class RecordTable {
         (byte) (header | (tombstone ? TOMBSTONE : 0) | (creation ? CREATION : 0));
   }
 
-  /** Enters record {@code n} as the first of a revision, counted from the chunk's first one. */
+  /** Registers record {@code n} as the first of a revision, counted from the chunk's first one. */
   static void setFirst(byte[] data, int revision, int n) {
     INT.set(data, row(data, revision) + AT_FIRST, n);
   }
@@ -64,7 +64,7 @@ final class RecordTable {
     return (marks(data, n) & CREATION) != 0;
   }
 
-  /** The first of {@code count} records that begins at or behind {@code offset}, or the count. */
+  /** The first of {@code count} records that begins at or after {@code offset}, or the count. */
   static int numberAt(byte[] data, int offset, int count) {
     int low = 0;
     int high = count;

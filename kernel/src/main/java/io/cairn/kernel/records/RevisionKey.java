@@ -50,7 +50,7 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
     return Bytes.of(key);
   }
 
-  /** The smallest key of a revision; as the end of a range it leaves the revision out. */
+  /** The smallest key of a revision; as the end of a range it excludes the revision. */
   public static Bytes firstOf(long main) {
     return encode(main, 0, false);
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps records that are read again and again but do not fit into the {@link ValueCache}, in memory
+ * Keeps records that are read repeatedly but do not fit into the {@link ValueCache}, in memory
  * outside the heap that the machine can spare.
  *
  * <p>It is empty until reads repeat ({@link CacheAdmission}), and writes never fill it. While it
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * above it. The lane also evicts records that have not been read for five to ten minutes, so the
  * cache is as large as the data in use, and holds compacted records for ten minutes at most.
  *
- * <p><b>Ownership.</b> Readers get copies. {@link #close} comes after the last use.
+ * <p><b>Ownership.</b> Readers get copies. {@link #close} must follow the last use.
  */
 @ThreadSafe
 public final class SecondaryCache implements AutoCloseable {
-  /** For larger records the engine's look-up costs little beside the copy. */
+  /** For larger records the engine's look-up costs little compared with the copy. */
   static final int RECORD_BYTES_MAX = 64 << 10;
 
   /** The age at which a segment is swept. */
@@ -38,7 +38,7 @@ public final class SecondaryCache implements AutoCloseable {
   private static final int SHARD_BITS = 4;
   static final int SHARDS = 1 << SHARD_BITS;
 
-  /** So many consecutive revisions share a shard, and so lie together in memory. */
+  /** Runs of 2^RUN_BITS consecutive revisions share a shard, and so are adjacent in memory. */
   private static final int RUN_BITS = 6;
 
   private final SpareMemory spare;
@@ -121,7 +121,7 @@ public final class SecondaryCache implements AutoCloseable {
     long bytes = bytes();
     boolean isInUse = isWanted || bytes > 0;
     isWanted = false;
-    // The supply may hold its segments beside those of full shards.
+    // The supply may hold its segments in addition to those of full shards.
     limitBytes =
         isInUse
             ? Math.clamp(

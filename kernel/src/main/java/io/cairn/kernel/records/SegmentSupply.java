@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * system to provide memory.
  *
  * <p>On a virtual machine a segment can take as much processor time as thousands of reads from the
- * engine. So the lane rests for twice as long as it has allocated, and the cache grows more slowly
- * where memory is slow.
+ * engine. So the lane pauses for twice as long as the allocation took, and the cache grows more
+ * slowly where memory is slow.
  */
 @ThreadSafe
 final class SegmentSupply implements AutoCloseable {

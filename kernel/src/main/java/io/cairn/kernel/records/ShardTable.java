@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
  *
  * <p>An entry has 32 bits of {@link CacheSlots#hash} and the place of a record, which is never 0.
  * So a table can be resized without reading any record. As in {@link CacheSlots}, probing goes from
- * one line of the processor's cache to the same word of the next.
+ * one CPU cache line to the same word of the next.
  *
  * <p><b>Threads.</b> Used under the lock of its shard.
  */

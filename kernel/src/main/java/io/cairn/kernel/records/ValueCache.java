@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps records that were read from the engine or have left the recent log, by revision.
  *
- * <p>Records are copied one behind the other into heap arrays of about 2 MiB ({@link ChunkSize}).
- * When the budget is reached the oldest array is dropped, and those of its records that were read
- * since they were written are written once more at the end: first in, first out, with a second
- * chance. Dropped arrays are left to the garbage collector and never overwritten, so slices that
- * were returned stay valid.
+ * <p>Records are copied back to back into heap arrays of about 2 MiB ({@link ChunkSize}). When the
+ * budget is reached the oldest array is dropped, and those of its records that were read since they
+ * were written are written once more at the end: first in, first out, with a second chance. Dropped
+ * arrays are left to the garbage collector and never overwritten, so slices that were returned stay
+ * valid.
  *
  * <p>Writes alone fill no more than 16 MiB. Beyond that the cache grows with the bytes that reads
  * had to fetch from the engine, up to its budget, so a member takes the memory only if it has a use
  * for it.
  *
- * <p>The cache shrinks, to an eighth of its budget at most, while others need the heap ({@link
+ * <p>The cache shrinks, down to an eighth of its budget, while others need the heap ({@link
  * #yieldBytes}).
  *
  * <p>A table outside the heap maps a revision to its place ({@link CacheSlots}). Its entries are
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * then reads it from the engine.
  *
  * <p><b>Threads.</b> {@link #find} takes no lock; the other methods take one, held while one record
- * is copied or the records of one array are visited. <b>Ownership.</b> {@link #close} comes after
+ * is copied or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow
  * the last use.
  */
 @ThreadSafe
@@ -67,9 +67,9 @@ public final class ValueCache implements AutoCloseable {
     final int number;
 
     /**
-     * Empty once the chunk has been dropped: the collector frees the array at once, and not only
-     * when it finds out that this object, which may be an old one, is garbage. Readers load it once
-     * and see the old array or none.
+     * Empty once the chunk has been dropped. The collector can then free the array at once, without
+     * first finding that this object, which may be in the old generation, is garbage. Readers load
+     * it once and see the old array or none.
      */
     byte[] data;
 
@@ -130,7 +130,7 @@ public final class ValueCache implements AutoCloseable {
         int at = CacheSlots.offset(entry);
         if (isAt(data, at, main, sub)) {
           if (data[at + AT_READ] == 0) {
-            // A plain store: if the lane that evicts misses it, one record loses its chance.
+            // A plain store: if the lane that evicts misses it, one record loses its second chance.
             data[at + AT_READ] = 1;
           }
           return Bytes.of(data, at + HEADER, (int) INT.get(data, at + AT_LENGTH));
@@ -162,7 +162,7 @@ public final class ValueCache implements AutoCloseable {
     insert(main, sub, record, true);
   }
 
-  /** As {@link #insert} for a new record, for which the cache does not grow. */
+  /** Inserts a newly written record. Unlike {@link #insert}, it does not make the cache grow. */
   public void insertWritten(long main, int sub, Bytes record) {
     insert(main, sub, record, false);
   }
@@ -187,7 +187,7 @@ public final class ValueCache implements AutoCloseable {
     return chunkBytesHeld + chunkBytes + slots.bytes() > limitBytes;
   }
 
-  /** Leaves {@code bytes} of the budget to others, in place of the amount yielded before. */
+  /** Yields {@code bytes} of the budget to other uses. It replaces the amount yielded before. */
   public synchronized void yieldBytes(long bytes) {
     limitBytes = Math.max(budgetBytes / 8, budgetBytes - bytes);
     dropToLimit(slots);
@@ -229,7 +229,7 @@ public final class ValueCache implements AutoCloseable {
     entries++;
     CacheSlots table = slots;
     if (table.isCrowded()) {
-      rebuildTable(); // which finds the new record in its chunk
+      rebuildTable(); // This finds the new record in its chunk.
       return;
     }
     long hash = CacheSlots.hash(main, sub);
@@ -264,8 +264,8 @@ public final class ValueCache implements AutoCloseable {
     RING.setRelease(ring, fresh.number & (ring.length - 1), fresh);
     chunks++;
     chunkBytesHeld += capacity;
-    // At most half of the chunk, or a cache whose records are all in use would never accept new
-    // ones.
+    // Keep at most half a chunk. Otherwise a cache whose records are all in use would never accept
+    // new ones.
     int room = Math.min(capacity - size, capacity / 2);
     for (Chunk chunk : dropped) {
       for (int at = 0; at < chunk.used; at += HEADER + lengthAt(chunk, at)) {

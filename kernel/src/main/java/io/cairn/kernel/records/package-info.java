@@ -19,11 +19,11 @@
  * log.flushed(upTo);                                  }
  * }</pre>
  *
- * <p>What it must never know: the index, watchers, which engine there is.
+ * <p>This package must never know the index, watchers, or the kind of engine.
  *
  * <p>Locks: {@link io.cairn.kernel.records.ValueCache} takes one to insert, held while one record
- * is copied or the records of one array are visited; nothing else is locked meanwhile. So it is
- * with each shard of the {@link io.cairn.kernel.records.SecondaryCache}.
+ * is copied or the records of one array are visited; nothing else is locked meanwhile. This also
+ * holds for each shard of the {@link io.cairn.kernel.records.SecondaryCache}.
  *
  * <p>Start reading at {@link io.cairn.kernel.records.RecentLog}.
  */

@@ -55,7 +55,7 @@ public final class Callers {
 
   /** Runs an action with the identity of {@code caller}; at once while access control is off. */
   @SuppressWarnings(
-      "ReferenceEquality") // Compared by identity, because another one may have equal content.
+      "ReferenceEquality") // Compared by identity, because another caller may have equal content.
   public <R> CompletableFuture<R> identify(
       Caller caller, Function<Identity, CompletableFuture<R>> action) {
     AccessView view = access.view();

@@ -25,7 +25,7 @@ public final class ConsensusProposer implements Proposer {
   private static final long APPLY_LAG_MAX = 5000;
 
   /**
-   * From this size on, decoding a request again is worth it, because its bytes are then held only
+   * From this size on, decoding a request again pays off, because its bytes are then held only
    * once.
    */
   private static final int LARGE_BYTES = 8 << 10;
@@ -94,7 +94,10 @@ public final class ConsensusProposer implements Proposer {
     return pending;
   }
 
-  /** The same command with slices of the payload, so that the client's message can be freed. */
+  /**
+   * A copy of the command that uses slices of the payload, so that the client's message can be
+   * freed.
+   */
   @SuppressWarnings("unchecked") // Decoding returns the type that was encoded.
   private static <R> Command<R> decoded(Bytes payload) {
     return (Command<R>) CommandCodec.decode(payload).command();

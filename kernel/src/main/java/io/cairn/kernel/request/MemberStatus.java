@@ -74,7 +74,7 @@ public final class MemberStatus {
     return learner ? new Reason.NotSupportedForLearner() : rejectionWithoutLeader(caller);
   }
 
-  /** As above for requests that a learner serves. */
+  /** The check that precedes the requests that a learner serves. */
   public @Nullable Reason rejectionWithoutLeader(Caller caller) {
     return caller.requireLeader() && leadership.leader() == 0 ? new Reason.NoLeader() : null;
   }

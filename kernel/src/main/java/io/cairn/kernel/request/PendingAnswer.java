@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proposal in flight and the answer that its caller waits for: one object, because every write
- * creates one. Applying sets the outcome; the answer is completed only after the state that
+ * A proposal in flight and the future that its caller waits for. They are one object, because every
+ * write creates one. Applying sets the outcome; the future is completed only after the state that
  * contains it has been published.
  *
- * @param <R> the answer
+ * @param <R> the result
  */
 public class PendingAnswer<R> extends CompletableFuture<R> implements Proposal {
   private final Bytes payload;
@@ -28,7 +28,7 @@ public class PendingAnswer<R> extends CompletableFuture<R> implements Proposal {
     this(payload, null);
   }
 
-  /** As above with a classifier for timeouts. */
+  /** A proposal with the log entry {@code payload} and a classifier for timeouts. */
   PendingAnswer(Bytes payload, @Nullable TimeoutClassifier timeoutClassifier) {
     this.payload = payload;
     this.timeoutClassifier = timeoutClassifier;
@@ -62,7 +62,7 @@ public class PendingAnswer<R> extends CompletableFuture<R> implements Proposal {
     }
   }
 
-  /** Called before the answer is completed, which may be a refusal; for metrics. */
+  /** Called for metrics before the future is completed with a result or a refusal. */
   void applied() {}
 
   /** The proposal has failed, and as far as this member knows was not applied. */

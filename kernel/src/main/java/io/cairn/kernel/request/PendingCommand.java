@@ -43,7 +43,10 @@ public final class PendingCommand<R> extends PendingAnswer<R> {
     return client.isHeavy();
   }
 
-  /** Counts as a success also if the state refused the command, as in etcd: alerts look at it. */
+  /**
+   * As in etcd, this counts as a success even if the state machine refused the command. Alerts
+   * depend on the metric.
+   */
   @Override
   void applied() {
     ended(true);
@@ -59,7 +62,7 @@ public final class PendingCommand<R> extends PendingAnswer<R> {
     metrics.ended(OperationKind.of(command), begunNanos, success);
   }
 
-  /** What is to be done. */
+  /** The command to execute. */
   public Command<R> command() {
     return command;
   }

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the permissions of requests on keys. Every method returns the reason of a refusal, or
+ * Checks the permissions of requests on keys. Every method returns the reason for a refusal, or
  * null.
  */
 public final class Permissions {

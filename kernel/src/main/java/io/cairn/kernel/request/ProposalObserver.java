@@ -3,11 +3,11 @@ package io.cairn.kernel.request;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Learns of commands before they are proposed. */
+/** Is notified of commands before they are proposed. */
 @FunctionalInterface
 public interface ProposalObserver {
   /**
-   * A command is about to be proposed, on the thread that asks for it.
+   * A command is about to be proposed, on the thread that proposes it.
    *
    * @param requestId the id in its envelope
    * @param answer completes with its result

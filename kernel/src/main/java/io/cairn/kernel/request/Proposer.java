@@ -47,13 +47,13 @@ public interface Proposer {
   }
 
   /**
-   * As above without a user: for internal commands, and for all commands while access control is
+   * Proposes a command without a user: an internal command, or any command while access control is
    * off.
    */
   default <R> CompletableFuture<R> propose(Command<R> command) {
     return propose(command, Identity.ANONYMOUS);
   }
 
-  /** Proposes a membership change; the answer comes from the member registry. */
+  /** Proposes a membership change; the result comes from the member registry. */
   <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> answer);
 }

@@ -24,15 +24,15 @@ public interface Quota {
   /**
    * Whether a write of {@code cost} would exceed the quota.
    *
-   * @param cost as by {@link #cost}; 0 never exceeds it
-   * @return null if there is room; otherwise a stage that completes, without failing, when the
+   * @param cost as computed by {@link #cost}; 0 never exceeds it
+   * @return null if the write fits; otherwise a stage that completes, without failing, when the
    *     alarm has been raised and the caller is to be refused
    */
   @Nullable CompletableFuture<Void> exceededBy(long cost);
 
   /**
-   * The cost of an operation by etcd's estimate: only puts count, and of a transaction the more
-   * expensive branch.
+   * The cost of an operation by etcd's estimate: only puts count, and in a transaction only the
+   * more expensive branch.
    */
   static long cost(Operation operation) {
     return switch (operation) {

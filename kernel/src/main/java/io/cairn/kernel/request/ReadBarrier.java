@@ -28,7 +28,10 @@ public final class ReadBarrier {
     this.statePublisher = statePublisher;
   }
 
-  /** Such a state if it is available at once, as for a sole voter; else null. */
+  /**
+   * A state for linearizable reads if one is available at once, as for a sole voter; otherwise
+   * null.
+   */
   public @Nullable State tryPass() {
     long index = consensus.tryReadIndex();
     if (index == Consensus.NO_INDEX) {
@@ -38,15 +41,18 @@ public final class ReadBarrier {
     return state.appliedIndex() >= index ? state : null;
   }
 
-  /** Such a state for the member itself; completes on a lane of consensus or applying. */
+  /**
+   * Waits for a state for a linearizable read of the member itself. Completes on the apply lane or
+   * a lane of consensus.
+   */
   public CompletableFuture<State> pass() {
     return pass(Caller.Call.ENDLESS);
   }
 
   /**
-   * Such a state, later. Completes on the executor of {@code call}, so that reads do not occupy the
-   * apply lane or those of consensus; fails with {@link StoreException}, which may be {@link
-   * Reason.CallCanceled} once the call has ended.
+   * Waits for a state for a linearizable read. Completes on the executor of {@code call}, so that
+   * reads do not occupy the apply lane or those of consensus; fails with {@link StoreException},
+   * which may be {@link Reason.CallCanceled} once the call has ended.
    */
   public CompletableFuture<State> pass(Caller.Call call) {
     Executor executor = call.executor();
@@ -62,7 +68,7 @@ public final class ReadBarrier {
             StoreException refusal = new StoreException(reasonOf(failure));
             executor.execute(() -> passed.completeExceptionally(refusal));
           } else {
-            // What the call has reserved, such as the memory of a large request, is released when
+            // The call's reservations, such as the memory of a large request, are released when
             // this completes.
             statePublisher.whenApplied(
                 index,

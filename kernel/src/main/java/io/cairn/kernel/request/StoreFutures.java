@@ -36,7 +36,7 @@ public final class StoreFutures {
   }
 
   /**
-   * Runs a step that completes {@code answer} sooner or later. An exception fails the answer: in a
+   * Runs a step that completes {@code answer} eventually. An exception fails that future: in a
    * stage it would be lost, and the caller would wait forever.
    */
   public static void run(CompletableFuture<?> answer, Runnable step) {
@@ -60,7 +60,7 @@ public final class StoreFutures {
     stage.whenComplete(pass);
   }
 
-  /** The refusal behind a failure; anything else is a bug. */
+  /** The refusal that caused a failure. Any other cause is a bug. */
   public static StoreException unwrapped(Throwable failure) {
     Throwable cause = cause(failure);
     return cause instanceof StoreException refusal

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Lets clients use a token on every member right after it was issued: this member may not have
- * applied the entry yet that issued it.
+ * applied the entry that issued it yet.
  */
 @ThreadSafe
 public final class TokenBarrier implements Authenticator {

@@ -33,7 +33,10 @@ public final class Backup {
   private static final List<String> KNOWN =
       List.of(ALARM, AUTH, ROLES, USERS, "cluster", KEY, LEASE, "members", "members_removed", META);
 
-  /** More numbers than etcd has, and more alarms than members can raise. */
+  /**
+   * The limit on entries of a small bucket. It exceeds etcd's meta entries and the alarms that
+   * members can raise.
+   */
   private static final int SMALL_MAX = 10_000;
 
   private final DatabaseReader database;

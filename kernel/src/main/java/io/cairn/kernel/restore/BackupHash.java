@@ -11,8 +11,8 @@ import io.cairn.spi.store.StoreException;
 import java.io.IOException;
 
 /**
- * The hash over the history of keys in a backup: what a member with this content answers to {@code
- * HashKV}.
+ * The hash over the history of keys in a backup: the response of a member with this content to
+ * {@code HashKV}.
  *
  * @param hashRevision the revision up to which records are hashed
  * @param compactRevision the compact revision, -1 if there never was a compaction
@@ -20,7 +20,7 @@ import java.io.IOException;
 public record BackupHash(int hash, long hashRevision, long compactRevision) {
 
   /**
-   * Reads the history twice; needs the memory outside the heap that a member's index of keys takes.
+   * Reads the history twice; needs as much off-heap memory as a member's key index.
    *
    * @param wanted the revision up to which records are hashed; 0 for the newest
    * @throws StoreException if the backup ends before {@code wanted}, or was compacted beyond it
@@ -48,7 +48,7 @@ public record BackupHash(int hash, long hashRevision, long compactRevision) {
     BucketEntries records = backup.database().entries(Backup.KEY);
     try (IndexView keys = index.view()) {
       while (records.next() && RevisionKey.parse(records.key()).main() <= revision) {
-        // The mark of a raised revision belongs to no key; etcd keeps and hashes it always.
+        // The marker of a bumped revision belongs to no key. etcd always keeps and hashes it.
         boolean everyRecord = compacted < 0 || records.value().isEmpty();
         hasher.add(records.key(), records.value(), everyRecord ? null : keys);
       }

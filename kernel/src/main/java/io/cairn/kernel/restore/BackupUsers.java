@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** The users, roles and settings of access control in a backup, as rows of the table for them. */
+/**
+ * The users, roles and settings of access control in a backup, as rows of the access control table.
+ */
 final class BackupUsers {
   private static final Bytes AUTH_REVISION = Bytes.utf8("authRevision");
 

@@ -17,8 +17,8 @@ import java.io.IOException;
  * The records of a backup in revision order. Each is verified to be one that a member could have
  * written.
  *
- * <p>A record without content is the mark that etcdutl leaves of {@code --bump-revision}: it counts
- * as a revision but has no key, so it is skipped.
+ * <p>A record without content is the marker that etcdutl writes for {@code --bump-revision}: it
+ * counts as a revision but has no key, so it is skipped.
  */
 @OnLane("caller")
 final class HistoryEntries {

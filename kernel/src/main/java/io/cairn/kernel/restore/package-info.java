@@ -3,9 +3,9 @@
  * Restores a backup for the members of a new cluster: the meaning of the buckets of an etcd
  * database, and their rows in an engine.
  *
- * <p>A restored member is like one that has received a state from another member. Its applied index
- * is that of the last entry that adds a founder, and its log begins behind it, so members that join
- * later receive the whole state. All founders must have the same content, which their logs cannot
+ * <p>A restored member is like one that has received a snapshot from another member. Its applied
+ * index is that of the last entry that adds a founder, and its log begins after it, so members that
+ * join later receive a snapshot. All founders must have the same content, which their logs cannot
  * show; so the cluster's id is derived from it ({@link
  * io.cairn.kernel.cluster.MemberIds#ofRestoredCluster}).
  *

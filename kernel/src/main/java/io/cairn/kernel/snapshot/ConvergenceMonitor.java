@@ -4,7 +4,7 @@ package io.cairn.kernel.snapshot;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Whether a state transfer is faster than the writes to the state.
+ * Determines whether a snapshot transfer is faster than the writes to the state.
  *
  * <p>A round sends the records that existed when it began; the next one sends those written
  * meanwhile. If that is less than half as much, the transfer converges; otherwise it does not at
@@ -25,7 +25,7 @@ final class ConvergenceMonitor {
   }
 
   /**
-   * A part of {@code length} bytes is on its way.
+   * A part of {@code length} bytes has been sent.
    *
    * @param last the revision of the last record in it
    * @param revision the current revision of the state

@@ -24,14 +24,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the state of another member into the next engine, beside the one in use.
+ * Receives a snapshot from another member into the next engine, alongside the one in use.
  *
  * <p>Each part is one commit, which also updates a row with the progress of the transfer. After a
  * crash an engine shows a prefix of the commits (S4), so that row always matches the records.
  */
 @OnLane("snapshot")
 final class IncomingState implements SnapshotSink {
-  /** The row of {@link Tables#META} with the progress; deleted when the state is complete. */
+  /** The row of {@link Tables#META} with the progress; deleted when the snapshot is complete. */
   static final Bytes RECEIVING = Bytes.utf8("receiving");
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -97,8 +97,8 @@ final class IncomingState implements SnapshotSink {
   }
 
   /**
-   * A full disk endangers the member's own log and engine, so its space is given back at once.
-   * After another failure the next transfer resumes.
+   * A full disk endangers the member's own log and engine, so its space is released at once. After
+   * another failure the next transfer resumes.
    */
   private static NextEngine.Remains remainsOf(StorageException failure) {
     return failure instanceof StorageException.Full
@@ -290,7 +290,7 @@ final class IncomingState implements SnapshotSink {
             .orElseThrow(() -> in.malformed("there is no table '" + name + "'"));
     List<Mutation> batch = new ArrayList<>();
     if (!tablesCleared) {
-      // Remains of an earlier transfer.
+      // Remove the leftovers of an earlier transfer.
       for (Table small : Tables.ALL) {
         if (!small.equals(Tables.REVISIONS)) {
           batch.add(new Mutation.DeleteRange(small, Bytes.EMPTY, Bytes.EMPTY));
@@ -337,7 +337,7 @@ final class IncomingState implements SnapshotSink {
     }
   }
 
-  /** Deletes records, many at once. */
+  /** Deletes records in batches. */
   private final class Removals {
     private final List<Mutation> batch = new ArrayList<>();
 

@@ -15,15 +15,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine into which a state is received, during a transfer and between two.
+ * The engine into which a snapshot is received, during and between transfers.
  *
  * <table>
- *   <caption>What it holds</caption>
+ *   <caption>States of the engine</caption>
  *   <tr><th>state</th><th>becomes</th><th>because</th></tr>
  *   <tr><td>nothing</td><td>in use</td><td>a transfer begins</td></tr>
  *   <tr><td>in use</td><td>remains</td><td>the transfer was interrupted; the next one resumes
  * </td></tr>
- *   <tr><td>in use</td><td>nothing</td><td>the state was installed, cannot be used, or has filled
+ *   <tr><td>in use</td><td>nothing</td><td>the snapshot was installed, cannot be used, or has filled
  * the
  *       disk</td></tr>
  *   <tr><td>remains</td><td>in use</td><td>a transfer begins</td></tr>
@@ -36,13 +36,15 @@ import org.jspecify.annotations.Nullable;
 final class NextEngine {
   private static final long NONE = -1;
 
-  /** How much more space a transfer needs than an earlier one took before it filled the disk. */
+  /**
+   * The extra free space, in percent, that a transfer needs after an earlier one filled the disk.
+   */
   private static final int MORE_PER_CENT = 10;
 
   /**
-   * By which part of itself that need shrinks with each refusal. The leader asks once a second, so
-   * the next attempt follows after a quarter of an hour at the latest: the state of the cluster may
-   * have become smaller.
+   * Each refusal reduces the required space by one part in this many. The leader asks once a
+   * second, so the next attempt follows after a quarter of an hour at the latest: the state of the
+   * cluster may have become smaller.
    */
   private static final int SHRINKS_BY = 10_000;
 
@@ -53,19 +55,21 @@ final class NextEngine {
   private final EventLog log;
 
   /**
-   * The committed index when the transfer began that has left remains; {@link #NONE} without. While
-   * a member needs a state, no later entry is committed there. Written by the lanes that open and
-   * remove remains, and by the apply lane, which compares it with each published state.
+   * The committed index at the start of the transfer that left remains; {@link #NONE} if there are
+   * none. While a member needs a snapshot, it commits no later entry. Written by the lanes that
+   * open and remove remains, and by the apply lane, which compares it with each published state.
    */
   private final AtomicLong remainsSince = new AtomicLong(NONE);
 
-  // Guarded by this. The thread that sets `busy` has the engine for itself until that is cleared.
+  // Guarded by this. The thread that sets `busy` owns the engine until it is cleared.
   private boolean busy;
   private @Nullable StorageEngine open;
   private long begunAt;
   private long freeBytesAtBegin;
 
-  /** How much the last transfer took until the disk was full; 0 if it did not fill the disk. */
+  /**
+   * The bytes that the last transfer wrote before the disk was full; 0 if it did not fill the disk.
+   */
   private long tookBytes;
 
   /**
@@ -82,7 +86,7 @@ final class NextEngine {
     this.log = log;
   }
 
-  /** What happens to the engine of a transfer that ends without being installed. */
+  /** The fate of the engine when a transfer ends without being installed. */
   enum Remains {
     /** The next transfer resumes in it. */
     KEPT,
@@ -94,7 +98,7 @@ final class NextEngine {
     FULL
   }
 
-  /** The engine for a transfer, and how far an earlier one has come. */
+  /** The engine for a transfer, and the progress of an earlier transfer. */
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
   /** Looks for remains of the last run; to be called once consensus has recovered its log. */
@@ -214,7 +218,7 @@ final class NextEngine {
     published(applied);
   }
 
-  /** The received state is in use. */
+  /** Records that the received snapshot is in use. */
   void installed() {
     release();
   }
@@ -231,7 +235,7 @@ final class NextEngine {
     @Nullable StorageEngine left;
     synchronized (this) {
       if (busy) {
-        return; // Another transfer has begun after all.
+        return; // Another transfer has begun meanwhile.
       }
       busy = true;
       left = open;

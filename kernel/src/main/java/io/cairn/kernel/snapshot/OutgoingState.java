@@ -22,13 +22,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the state of this member.
+ * Sends a snapshot of this member's state.
  *
  * <table>
  *   <caption>Its stages</caption>
  *   <tr><th>stage</th><th>reads</th><th>until</th></tr>
  *   <tr><td>begin</td><td>the numbers</td><td>one part is made</td></tr>
- *   <tr><td>chasing</td><td>records behind the last one, a view per part</td><td>a view has fewer records left than fit into a part, and is kept as the cut</td></tr>
+ *   <tr><td>chasing</td><td>records after the last one, a view per part</td><td>a view has fewer records left than fit into a part, and is kept as the cut</td></tr>
  *   <tr><td>survivors</td><td>all records of the cut</td><td>they are hashed; skipped if no record was removed since the first one was sent</td></tr>
  *   <tr><td>tables</td><td>the small tables of the cut</td><td>all are sent</td></tr>
  *   <tr><td>end</td><td>the numbers of the cut</td><td>one part is made</td></tr>
@@ -75,7 +75,7 @@ final class OutgoingState implements SnapshotSource {
   /** The key of the last record sent while chasing; empty before the first. */
   private Bytes last = Bytes.EMPTY;
 
-  // Of all records sent, or in the stage of survivors of all records of the cut.
+  // Covers all records sent, or all records of the cut in the survivors stage.
   private ContentCheck check = new ContentCheck();
 
   // The cut.
@@ -86,18 +86,18 @@ final class OutgoingState implements SnapshotSource {
   /** The entries to send in the stages of survivors and tables. */
   private @Nullable Cursor entries;
 
-  /** The end of the keys of which the receiver may hold records that were removed here. */
+  /** The end of the key range in which the receiver may hold records that were removed here. */
   private Bytes survivorsEnd = Bytes.EMPTY;
 
   private int table;
 
   /**
-   * Begins.
+   * Starts a transfer.
    *
-   * @param store of the state that is published now
+   * @param store the store of the published state
    * @param wanted where the receiver asks to resume, null for the beginning
    * @param whenDamaged receives a damaged record before {@link #next} throws it: a leader that
-   *     cannot send its state must not stay the leader
+   *     cannot send a snapshot must not stay the leader
    * @param closed called when this is closed, possibly several times
    */
   OutgoingState(
@@ -308,7 +308,7 @@ final class OutgoingState implements SnapshotSource {
     }
   }
 
-  /** The least key behind {@code key}. */
+  /** The smallest key after {@code key}. */
   static Bytes behind(Bytes key) {
     if (key.isEmpty()) {
       return key;

@@ -11,16 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of parts: a kind, fields, and four bytes (big endian) of CRC-32C over both. Numbers
- * are varints, bytes have their length in front.
+ * are varints, byte strings are prefixed with their length.
  *
  * <table>
  *   <caption>Parts</caption>
  *   <tr><th>kind</th><th>fields</th></tr>
- *   <tr><td>1 begin</td><td>format, cluster, sender, whether it resumes an earlier transfer, and if so behind which record (key)</td></tr>
- *   <tr><td>2 records</td><td>floor and revision of the view, then per record: main revision less
- *       that of the one before, doubled, plus 1 for a tombstone; sub revision; content</td></tr>
+ *   <tr><td>1 begin</td><td>format, cluster, sender, whether it resumes an earlier transfer, and if so after which record (key)</td></tr>
+ *   <tr><td>2 records</td><td>floor and revision of the view, then per record: main revision minus the previous one, doubled, plus 1 for a tombstone; sub revision; content</td></tr>
  *   <tr><td>3 survivors</td><td>their end (key, exclusive), whether these are the last,
- *       and as bytes of their own per record the same without content</td></tr>
+ *       and one byte string with the keys of the records, encoded as in a records part</td></tr>
  *   <tr><td>4 table</td><td>name, then keys and values</td></tr>
  *   <tr><td>5 end</td><td>applied index and term, revision, floor, freed up to, number of records,
  *       their hash</td></tr>
@@ -39,7 +38,7 @@ final class PartFormat {
   /**
    * The content of a begin part.
    *
-   * @param behind the record behind which the sender resumes; null if it begins with the first
+   * @param behind the record after which the sender resumes; null if it begins with the first
    */
   record Begin(long cluster, long sender, @Nullable Bytes behind) {
     Bytes encode() {
@@ -83,7 +82,7 @@ final class PartFormat {
     }
   }
 
-  /** Writes and reads keys of records, each as the difference to the one before. */
+  /** Writes and reads keys of records, each as the difference from the previous one. */
   @OnLane("snapshot")
   static final class Keys {
     private long main;

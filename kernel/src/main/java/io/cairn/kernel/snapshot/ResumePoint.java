@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of a receiver.
  *
- * @param cluster the cluster of the state
+ * @param cluster the cluster of the snapshot
  * @param sender the last sender
  * @param compactRevision the highest compact revision that a sender had, -1 for none
  * @param revision the highest revision that a sender had

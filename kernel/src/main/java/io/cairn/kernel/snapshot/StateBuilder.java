@@ -32,7 +32,7 @@ final class StateBuilder implements AutoCloseable {
   private final KeyIndex index;
   private final ContentCheck check = new ContentCheck();
 
-  // The member's own access control reads the tables when the state is installed.
+  // The member's own access control reads the tables when the snapshot is installed.
   private final ReplicatedState.Registries registries =
       new ReplicatedState.Registries(
           new LeaseRegistry(), new MemberRegistry(), new AlarmRegistry(), AccessControl.open());
@@ -45,14 +45,14 @@ final class StateBuilder implements AutoCloseable {
     this.recovery = new Recovery(engine, index, registries, List.of());
   }
 
-  /** Reads some of the records before {@code until}, all of which are there. */
+  /** Reads some of the records before {@code until}, all of which have arrived. */
   void readAhead(Bytes until) {
     recovery.readAhead(until, Scale.bytes(READ_BYTES), check::add);
   }
 
   /**
-   * Reads the rest. The index belongs to the state that is returned; after a failure to the caller,
-   * which closes this.
+   * Reads the rest. On success the index belongs to the returned state. After a failure the caller
+   * must close this builder.
    *
    * @throws StorageException if the engine fails, or a record is damaged
    * @throws IllegalStateException if the engine's content does not match the sender's count and
@@ -68,7 +68,7 @@ final class StateBuilder implements AutoCloseable {
     return new ReceivedState(new StateStore(engine, index), point, registries);
   }
 
-  /** Releases the index. Not after {@link #complete} has returned. */
+  /** Releases the index. Must not be called after {@link #complete} has returned. */
   @Override
   public void close() {
     index.close();

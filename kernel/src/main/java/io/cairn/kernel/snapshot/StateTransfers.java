@@ -27,7 +27,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Sends the state of this member, and receives those of others into the {@link NextEngine}. */
+/**
+ * Sends snapshots of this member's state, and receives those of others into the {@link NextEngine}.
+ */
 @OnLane("snapshot")
 public final class StateTransfers implements Snapshots, AutoCloseable {
   private final long cluster;
@@ -104,7 +106,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
     return new IncomingState(this, machine, opened.engine(), opened.progress());
   }
 
-  /** Whether a state of another member is coming in; any thread. */
+  /** Whether a snapshot is being received; any thread. */
   public boolean isReceiving() {
     return next.isBusy();
   }
@@ -143,7 +145,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
     next.leave(engine, remains, statePublisher.state());
   }
 
-  /** Replaces the member's state by a complete received one. */
+  /** Replaces the member's state by a complete snapshot. */
   @OnLane("apply")
   void install(ReplicatedState machine, ReceivedState received) {
     log.info(
@@ -151,7 +153,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
         field("current-applied-index", statePublisher.state().appliedIndex()),
         field("incoming-leader-snapshot-index", received.point().appliedIndex()),
         field("incoming-leader-snapshot-term", received.point().appliedTerm()));
-    // Before any change on the disk.
+    // Check before anything changes on disk.
     InvariantViolation.check(
         received.point().appliedIndex() > statePublisher.state().appliedIndex(),
         "only a later state is installed");

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * State transfer between members.
+ * Snapshot transfer between members.
  *
- * <p>A state is sent as content, not as files, so members may use different engines. The sender
+ * <p>A snapshot is sent as content, not as files, so members may use different engines. The sender
  * sends the parts of {@link io.cairn.kernel.snapshot.PartFormat}, in this order:
  *
  * <ol>
@@ -22,10 +22,10 @@
  * <h2>Why the receiver ends with exactly the sender's records</h2>
  *
  * <p>Records never change, and are removed by compaction alone. Let P be the last record sent
- * before the cut. Behind P everything is read in the cut's view, and so is exact. Up to P the
+ * before the cut. After P everything is read in the cut's view, and so is exact. Up to P the
  * receiver may hold records that the sender has removed since they were sent. Compacting at the
- * receiver would not remove them all: of a key that was put, sent, deleted, and then compacted away
- * altogether, the receiver would have the put, and never learn of the deletion. So the sender lists
+ * receiver would not remove them all: if a key was put, sent, deleted, and then compacted away
+ * altogether, the receiver would have the put and never learn of the deletion. So the sender lists
  * the keys of the records up to P and up to the cut's compact revision that still exist, and the
  * receiver removes the others. Above the compact revision nothing is ever removed. The list takes
  * one pass over the keys and about two bytes for each on the wire.
@@ -50,12 +50,12 @@
  * <h2>Memory</h2>
  *
  * <p>Both sides hold one part at a time, the receiver's registries, and its second key index
- * (outside the heap, with a run of records beside it on the heap). The code that builds the index
- * at a start builds it here too, from the engine, while the parts arrive; so little is left to read
- * after the last part. It is rebuilt only if survivors show that records must be removed.
+ * (outside the heap, with a run of records on the heap). The code that builds the index at a start
+ * builds it here too, from the engine, while the parts arrive; so little is left to read after the
+ * last part. It is rebuilt only if survivors show that records must be removed.
  *
- * <p>What this package must never know: how parts are transported, and when a transfer is needed.
- * Start at {@link io.cairn.kernel.snapshot.StateTransfers}.
+ * <p>This package must never know how parts are transported, or when a transfer is needed. Start at
+ * {@link io.cairn.kernel.snapshot.StateTransfers}.
  */
 @NullMarked
 package io.cairn.kernel.snapshot;

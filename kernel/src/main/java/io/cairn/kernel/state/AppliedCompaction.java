@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A compaction that has been applied, but whose records have not been freed yet.
  *
- * @param former the compact revision before, -1 if there was none
- * @param revision the compact revision since
+ * @param former the previous compact revision, -1 if there was none
+ * @param revision the new compact revision
  * @param store holds the records
  */
 public record AppliedCompaction(long former, long revision, StateStore store) {

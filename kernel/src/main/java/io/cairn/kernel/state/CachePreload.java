@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
  * first reads from memory.
  *
  * <p>Only for a store that fits into the cache. Recovery does not know which records are current,
- * so a larger store would fill the cache with any part of its history.
+ * so a larger store would fill the cache with an arbitrary part of its history.
  */
 @ThreadSafe
 public final class CachePreload implements BiConsumer<Bytes, Bytes> {

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  * The mutations of one commit to the engine.
  *
  * <p>A record stays in the recent log until the engine takes its mutation; only then is it copied
- * behind its checksum. Copies that were made in advance would be megabytes of young objects, which
- * every garbage collection during the commit would move while the process stands still.
+ * and prefixed with its checksum. Copies that were made in advance would be megabytes of young
+ * objects, which every garbage collection during the commit would move while the process is paused.
  */
 @OnLane("owner")
 final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
@@ -45,7 +45,7 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
     recordBytes += RevisionKey.length(isTombstone) + RecordFormat.CHECKSUM + length;
   }
 
-  /** The keys and values of the records, as they are stored. */
+  /** The size of the keys and values of the records, as they are stored. */
   long recordBytes() {
     return recordBytes;
   }

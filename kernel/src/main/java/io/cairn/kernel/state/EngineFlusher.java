@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Flushes published state to the engine, many batches of entries per commit.
  *
- * <p>What is committed is always a prefix: the records of whole entries together with the changes
+ * <p>The committed data is always a prefix: the records of whole entries together with the changes
  * of the small tables and the applied index that belong to them. Only an entry that is too large
  * for one commit is split, and one that is too large for the heap is committed in part before it
  * has ended ({@link #flushAhead}). Such records lie beyond the stored revision: scans of the engine
- * end before them, and recovery cuts them off. A barrier follows after enough bytes, in the engine
+ * end before them, and recovery removes them. A barrier follows after enough bytes, in the engine
  * or in the consensus log, to be worth its cost; only then may the log be truncated, and a start
  * after a crash reads what follows it into memory.
  *
@@ -41,16 +41,17 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class EngineFlusher implements FlushedEngine {
-  /** The size of an entry in the log beside its command. */
+  /** The size of a log entry without its command. */
   private static final long ENTRY_BYTES = 64;
 
   /**
-   * About the memory of a small change, such as the grant of a lease, that waits for the engine.
+   * The estimated memory of a small change, such as a lease grant, that is queued for the engine.
    */
   private static final long MUTATION_BYTES = 256;
 
   /**
-   * See {@link #secureSoon}. Under load, the barriers after enough bytes come more often than that.
+   * See {@link #secureSoon}. Under load, the barriers that are triggered by bytes are more
+   * frequent.
    */
   private static final long SECURED_AFTER_NANOS = 5_000_000_000L;
 
@@ -73,7 +74,7 @@ public final class EngineFlusher implements FlushedEngine {
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private long submitted;
   private long queuedOperations;
-  // Written under the lock of the queue, read by the publishing lane without: a stale value only
+  // Written under the lock of the queue, read by the publishing lane without it: a stale value only
   // delays a commit.
   private volatile long queuedMutationBytes;
   private boolean hurried;
@@ -85,13 +86,14 @@ public final class EngineFlusher implements FlushedEngine {
   private StorageEngine engine;
   private State committed;
   private long bytesSinceBarrier;
-  // Entries that leave no record, such as failed comparisons, take as much of the log as others.
+  // Entries that leave no record, such as failed comparisons, take as much log space as others.
   private long logBytesSinceBarrier;
   private long flushedSequence;
 
   // Written under `commits`, read by any thread: a stale value only keeps the log longer.
   private volatile long durableIndex;
-  // The same; it also tells whether there was a barrier since an earlier look.
+  // Written under `commits`, read by any thread. A change shows that there was a barrier since an
+  // earlier read.
   private volatile long barrierCount;
 
   /**
@@ -127,7 +129,7 @@ public final class EngineFlusher implements FlushedEngine {
   /**
    * Queues a published state for the engine. The list belongs to the flusher from now on.
    *
-   * @param commandBytes the size of the commands that have led from the state before to this one
+   * @param commandBytes the size of the commands that have led from the previous state to this one
    */
   public void submit(State state, List<Mutation> mutations, long commandBytes) {
     synchronized (queue) {
@@ -195,7 +197,7 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Makes a barrier in five seconds, unless there is another one before; so there is at most one
+   * Schedules a barrier in five seconds, unless another one comes first. So there is at most one
    * additional barrier in that time. It follows a compaction: deletions are too small to cause a
    * barrier by their bytes, but an engine that frees space by merging files can start only after
    * the deletions are in a file.
@@ -243,9 +245,9 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Continues from a received state, which replaces the current one. Submitted changes that are not
-   * committed yet are part of it already and are dropped. After this returns, there are no commits
-   * to the former engine.
+   * Continues from a received snapshot, which replaces the current state. Submitted changes that
+   * are not committed yet are part of it already and are dropped. After this returns, there are no
+   * commits to the former engine.
    *
    * @param installed creates the state, whose store holds it durably; the recent log is empty then
    * @return the argument for {@link #installed} after the state has been published

@@ -23,7 +23,7 @@ public interface FlushedEngine {
 
   /**
    * Reports a damaged record that a reader of the engine has found, before its request fails: the
-   * member leaves service if its cluster can spare it. Any thread.
+   * member leaves service if its cluster can do without it. Any thread.
    */
   void damaged(StorageException.Damaged damage);
 }

@@ -30,9 +30,10 @@ public interface RecordReader {
   }
 
   /**
-   * As {@link #read}, but keeps at most {@code bytesMax} of the records that it has to copy.
+   * Works like {@link #read}, but keeps at most {@code bytesMax} of the records that it has to
+   * copy.
    *
-   * @return false if the records have more, and {@code into} is incomplete
+   * @return false if the records are larger, and {@code into} is incomplete
    */
   boolean readWithin(long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So a
  * response that compaction has overtaken keeps its revision for {@link #HELD_MILLIS_MAX}, or until
- * the number of bytes that the constructor is given have been written since; then the pin is given
- * up, and the next part of the response is refused as compacted.
+ * {@code heldBytesMax} bytes have been written since. Then the pin is revoked, and the next part of
+ * the response is refused as compacted.
  */
 @ThreadSafe
 public final class RevisionPins {
@@ -44,7 +44,7 @@ public final class RevisionPins {
   }
 
   /**
-   * Keeps {@code revision} readable until the pin is closed or given up.
+   * Keeps {@code revision} readable until the pin is closed or revoked.
    *
    * @throws StoreException if it has been compacted already
    */
@@ -54,7 +54,7 @@ public final class RevisionPins {
       pins.add(pin);
     }
     // The compact revision is published before compaction looks for pins. So either compaction sees
-    // this pin, or the new compact revision is seen here.
+    // this pin, or the new compact revision is visible here.
     long compactRevision = statePublisher.state().compactRevision();
     if (revision < compactRevision) {
       pin.close();
@@ -82,7 +82,7 @@ public final class RevisionPins {
 
   /**
    * The revision up to which compaction may free records: {@code compactRevision}, or less while
-   * responses in progress read older revisions. Gives up the pins that have lasted too long.
+   * responses in progress read older revisions. Revokes the pins that have lasted too long.
    */
   public synchronized long freeable(long compactRevision) {
     long now = time.nanos();
@@ -92,7 +92,7 @@ public final class RevisionPins {
   }
 
   /**
-   * Gives up the pins of revisions that a snapshot from another member does not contain any more.
+   * Revokes the pins of revisions that a snapshot from another member does not contain any more.
    */
   public synchronized void installed(long compactRevision) {
     pins.removeIf(pin -> {
@@ -125,9 +125,9 @@ public final class RevisionPins {
     }
 
     /**
-     * Returns if the revision can be read in every state that was taken before.
+     * Returns normally if the revision can be read in every state that was taken before.
      *
-     * @throws StoreException if the pin was given up and compaction has freed the revision
+     * @throws StoreException if the pin was revoked and compaction has freed the revision
      */
     public void check() {
       if (!kept) {

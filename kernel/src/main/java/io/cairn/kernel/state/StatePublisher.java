@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  * Publishes the state after each applied batch.
  *
  * <p>{@link #publish} is called by the apply lane alone. Listeners run there after the state is
- * visible and before clients are answered, so they must be short.
+ * visible and before responses are sent, so they must be short.
  */
 @ThreadSafe
 public final class StatePublisher {
   /** Called for every published state. */
   @FunctionalInterface
   public interface Listener {
-    /** {@code after} is visible now; {@code before} was until now. Apply lane. */
+    /** {@code after} has replaced {@code before} as the visible state. Apply lane. */
     void published(State before, State after);
   }
 
-  /** From so many waiters on, those whose callers are gone are looked for. */
+  /** The number of waiters at which those of departed callers are first removed. */
   private static final int WAITERS_KEPT = 1024;
 
   private record Waiter(
@@ -37,15 +37,16 @@ public final class StatePublisher {
   // Guarded by itself; locked by readers that wait for an index, and by publish if there are any.
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
-  // Guarded by `waiters`: their number at which to look next, twice what the last look has left.
+  // Guarded by `waiters`. The number of waiters at which to prune next: twice what the last pruning
+  // left.
   private int lookAt = Scale.count(WAITERS_KEPT);
-  // Written under the lock of `waiters`, read without: publish sees a waiter that was added before
-  // it looked, and a waiter that is added later looks at the state itself.
+  // Written under the lock of `waiters`, read without it. Publish sees a waiter that was added
+  // before its check, and a waiter that is added later checks the state itself.
   private volatile boolean anyWaiters;
   // Written by the apply lane only; one volatile store makes all that the state refers to visible.
   private volatile State state;
 
-  /** Begins with what was recovered. */
+  /** Starts from the recovered state. */
   public StatePublisher(State recovered) {
     this.state = recovered;
   }
@@ -104,15 +105,18 @@ public final class StatePublisher {
     whenApplied(index, () -> false, action);
   }
 
-  /** As below for a caller that needs no notice when its action is dropped. */
+  /**
+   * Waits for {@code index}, for a caller that may give up and needs no notice when its action is
+   * dropped.
+   */
   public void whenApplied(long index, BooleanSupplier ended, Consumer<State> action) {
     whenApplied(index, ended, action, () -> {});
   }
 
   /**
-   * As above for a caller that may give up: once {@code ended} holds, {@code dropped} may run
-   * instead of the action, on any thread. A member can lag for hours, for example while it receives
-   * the state of another one, and clients that time out and ask again would fill its memory.
+   * Waits for {@code index}, for a caller that may give up. Once {@code ended} holds, {@code
+   * dropped} may run instead of the action, on any thread. A member can lag for hours, for example
+   * while it receives a snapshot, and clients that time out and retry would fill its memory.
    */
   public void whenApplied(
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {
@@ -139,7 +143,7 @@ public final class StatePublisher {
     gone.forEach(waiter -> waiter.dropped().run());
   }
 
-  /** Removes the waiters whose callers are gone, if it is time to look for them. */
+  /** Removes the waiters whose callers are gone, if enough waiters have accumulated. */
   private List<Waiter> removeEnded() {
     if (waiters.size() < lookAt) {
       return List.of();

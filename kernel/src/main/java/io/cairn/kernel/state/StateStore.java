@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The engine and the key index that hold a state and the states that follow from it by applying.
  *
- * <p>Every {@link State} names its store, which holds everything that the state shows. A state
- * received from another member has a new store; the former one is {@link #retire}d, and closed
- * after its last use.
+ * <p>Every {@link State} names its store, which holds everything that the state shows. A snapshot
+ * from another member has a new store; the former one is {@link #retire}d, and closed after its
+ * last use.
  *
  * <p><b>Threads.</b> Any, except {@link #retire}. A retired store refuses new uses. A newer state
  * has been published by then, which the caller uses instead.

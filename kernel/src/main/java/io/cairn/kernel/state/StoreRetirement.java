@@ -20,7 +20,7 @@ public final class StoreRetirement {
   private final Scheduler scheduler;
   private final Lane lane;
 
-  // Guarded by this; one for each state that was installed during a long read.
+  // Guarded by this; one for each snapshot that was installed during a long read.
   private final List<Retired> retired = new ArrayList<>();
   private boolean looking;
 

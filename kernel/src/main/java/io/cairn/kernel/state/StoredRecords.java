@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class StoredRecords implements RecordReader {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
-  /** A read that misses so many records at once, and nearly all, counts as a scan. */
+  /**
+   * A read counts as a scan if it misses at least this many records, and nearly all that it asks
+   * for.
+   */
   private static final int SCAN_MISSES_MIN = 32;
 
   private static final int SCANS_PER_KEPT = 8;
@@ -95,7 +98,7 @@ public final class StoredRecords implements RecordReader {
   private boolean fetch(List<Miss> misses, int count, long bytesMax, @Nullable Bytes[] into) {
     boolean isFull = cache.isFull();
     boolean mayEvict = isFull && isWorthEvicting(misses.size(), count);
-    // In key order, in which engines find them fastest.
+    // Engines find the records fastest in key order.
     Collections.sort(misses);
     List<Bytes> keys = new ArrayList<>(misses.size());
     misses.forEach(miss -> keys.add(RevisionKey.encode(miss.main(), miss.sub(), false)));

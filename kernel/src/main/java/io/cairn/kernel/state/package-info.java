@@ -2,7 +2,7 @@
 /**
  * The published state, its flushing to the engine, and its recovery.
  *
- * <p>Applying publishes immutable states through one field; a lane of its own commits them to the
+ * <p>Applying publishes immutable states through one field; a dedicated lane commits them to the
  * engine, many entries per batch; recovery rebuilds the newest one that the engine holds. This
  * package knows nothing of requests. Start at {@link io.cairn.kernel.state.StatePublisher}.
  */

@@ -56,7 +56,7 @@ final class BatchBuilder {
   private boolean fragment;
 
   /**
-   * A builder.
+   * Creates a builder.
    *
    * @param mayBlock whether previous key-values may be fetched from the engine
    * @param recordsMax how many records may be visited for one response; where blocking is allowed a
@@ -193,7 +193,7 @@ final class BatchBuilder {
     return new WatchBatch(runs.finish(), revision, next, nextSub, fragment, 0);
   }
 
-  /** As above when all revisions below {@code end} have been searched. */
+  /** Returns the collected events, when all revisions below {@code end} have been searched. */
   WatchBatch finishAt(long end) {
     return new WatchBatch(runs.finish(), revision, Math.max(next, end), nextSub, fragment, 0);
   }

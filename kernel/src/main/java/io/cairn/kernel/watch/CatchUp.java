@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads events for watchers on a lane of its own, if they are not in memory or would take too long
+ * Reads events for watchers on a dedicated lane, if they are not in memory or would take too long
  * on the stream's thread.
  *
  * <p>Each stream has at most one read in progress or waiting to be taken. It requests the next one
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Results that were not taken are bounded in bytes. When the last read has exceeded the bound,
  * the lane waits until streams have taken enough. After {@link #TAKEN_WITHIN_NANOS} it evicts the
  * oldest batches, whose clients have probably stopped reading; they are read again when their
- * streams ask for them. Without the wait, many streams that take in turn would find each batch
+ * streams ask for them. Without the wait, many streams that take turns would each find their batch
  * evicted.
  */
 @ThreadSafe
@@ -37,7 +37,7 @@ final class CatchUp {
   /** How many records one turn reads. */
   static final int RECORDS_PER_TURN = 1 << 16;
 
-  /** How long a batch stays for its stream while other reads wait for room. */
+  /** How long a batch is kept for its stream while other reads wait for memory. */
   static final long TAKEN_WITHIN_NANOS = 100_000_000;
 
   /** A read request: revisions and watcher. */
@@ -56,10 +56,10 @@ final class CatchUp {
   private final LinkedHashMap<Watcher, WatchBatch> held = new LinkedHashMap<>();
   private long heldBytes;
 
-  /** The lane has a turn to come, or waits for room. */
+  /** Whether a turn is scheduled on the lane, or the lane waits for memory. */
   private boolean reading;
 
-  /** Ends the wait for room; null while there is none. */
+  /** The timer that ends the wait for memory; null while the lane does not wait. */
   private Scheduler.@Nullable Cancellable eviction;
 
   CatchUp(
@@ -200,8 +200,8 @@ final class CatchUp {
   }
 
   /**
-   * Reports a damaged record. The exception must not end the lane and so the member, which the
-   * cluster may need for its majority.
+   * Reports a damaged record. The exception must not stop the lane and with it the member, which
+   * the cluster may need for its majority.
    */
   private Reason report(StorageException.Damaged damage) {
     flushed.damaged(damage);
@@ -212,7 +212,7 @@ final class CatchUp {
     List<Map.Entry<Watcher, WatchBatch>> evicted = new ArrayList<>();
     synchronized (lock) {
       if (eviction == null) {
-        return; // There was room at the last moment.
+        return; // Enough memory was freed just before the timer fired.
       }
       eviction = null;
       while (isOverBound()) {

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * requests, {@link StreamDelivery} produces its messages.
  *
  * <p>The stream, its watchers and its queued requests and responses are charged to the caller's
- * memory account. A watcher for which the account has no room is refused.
+ * memory account. A watcher for which the account has no capacity left is refused.
  *
  * <p><b>Threads.</b> One at a time, the stream's own, except for {@link #end}, {@link #nextTick}
  * and the queries at the end. Other threads reach the stream through the {@link StreamInbox}.
  */
 @OnLane("caller")
 final class ClientStream implements WatchStream {
-  /** The objects of a stream without watchers. */
+  /** The memory of a stream without watchers. */
   private static final int STREAM_BYTES = 1024;
 
   private final WatchHub hub;

@@ -18,7 +18,7 @@ interface EventCursor extends AutoCloseable {
   /** The event's revision. */
   long main();
 
-  /** The event's place within its revision. */
+  /** The event's position within its revision. */
   int sub();
 
   boolean isDeletion();

@@ -39,7 +39,7 @@ record EventSpan(
     return !before && !endsBefore(event) && watcher.wants(event);
   }
 
-  /** Whether the event under the cursor, and so each after it, is behind the message. */
+  /** Whether the event under the cursor, and so every later one, comes after the message. */
   boolean endsBefore(EventCursor event) {
     return event.main() > next || (event.main() == next && event.sub() >= nextSub);
   }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class HistoryReader {
-  /** Reading a single revision costs an engine as much as 5 to 25 records in a row. */
+  /** Reading a single revision costs an engine as much as 5 to 25 consecutive records. */
   private static final int RECORDS_PER_CHOICE = 16;
 
-  /** How much of the index is visited for one response. */
+  /** The most keys and changes of the index that are visited for one response. */
   private static final int INDEX_STEPS_MAX = 4096;
 
   private final StatePublisher statePublisher;
@@ -68,7 +68,12 @@ final class HistoryReader {
     return fill(new RecentEvents(cursor), to, builder);
   }
 
-  /** As above for revisions, at least one, that are known to have events for the watcher. */
+  /**
+   * Searches {@code revisions}, at least one, which are known to have events for the watcher. Does
+   * not block.
+   *
+   * @return null if the catch-up lane has to read some of them
+   */
   @Nullable WatchBatch inMemory(Watcher watcher, long[] revisions, BatchBuilder builder) {
     RecentView view = statePublisher.state().recent();
     builder.begin(watcher, revisions[0], watcher.nextSub);
@@ -132,7 +137,7 @@ final class HistoryReader {
    * Reads the events of a message again. May block.
    *
    * <p>A compaction since then matters only if it has removed some of them, or previous values that
-   * are part of them. Records never change, so what is left has fewer bytes in that case.
+   * are part of them. Records never change, so in that case the remaining events have fewer bytes.
    *
    * @throws StoreException if compaction has removed something
    */
@@ -180,12 +185,12 @@ final class HistoryReader {
   }
 
   /**
-   * The stored events of the revisions {@code from} to {@code to}, or of fewer that include all
-   * with events for the watcher: one that watches few keys and has fallen far behind costs what its
-   * own events cost, however many others there are.
+   * The stored events of the revisions {@code from} to {@code to}. Revisions without events for the
+   * watcher may be skipped. So a watcher of few keys that has fallen far behind pays only for its
+   * own events.
    *
    * @param fromSub how many changes of the first revision are skipped. A large revision is read in
-   *     many parts, each of which begins where the one before has ended
+   *     many parts, each of which begins where the previous one ended
    * @param stepsMax how many keys and changes may be visited in the index
    */
   private StoredEvents stored(Watcher watcher, long from, int fromSub, long to, int stepsMax) {
@@ -199,7 +204,8 @@ final class HistoryReader {
     if (revisions == null) {
       return new StoredEvents(flushed.engine(), from, fromSub, to);
     }
-    // One without events for the range does no harm, and none at all would be a case of its own.
+    // Reading a revision without events for the range is harmless, and avoids a special case for an
+    // empty list.
     long[] chosen = revisions.length == 0 ? new long[] {to} : revisions;
     return new StoredEvents(flushed.engine(), chosen, chosen[0] == from ? fromSub : 0);
   }
@@ -236,8 +242,8 @@ final class HistoryReader {
     if (watchBatch.bytes() <= bytesMax) {
       return watchBatch;
     }
-    // Too large: find the longest range that fits, or take a single revision. Rare enough to
-    // search.
+    // Too large: find the longest range that fits, or take a single revision. This is rare, so a
+    // search is acceptable.
     long fits = from - 1;
     long high = to - 1;
     while (fits < high) {

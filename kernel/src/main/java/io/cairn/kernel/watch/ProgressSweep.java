@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * resumes from there must not get an event twice. So during a sweep the stream sends no events
  * above {@link #revision}: the events sent before the notification are exactly those that it
  * covers. etcd achieves the same under the lock of its store, where it queues the notification
- * behind the events.
+ * after the events.
  */
 @OnLane("caller")
 final class ProgressSweep {

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 final class RequestOrder {
-  /** The bound of waiting requests and of waiting responses; a client beyond it is cut off. */
+  /**
+   * The limit on queued requests and on queued responses. The stream of a client that exceeds it is
+   * ended.
+   */
   static final int WAITING_MAX = 16_384;
 
   /** The memory of a waiting request or response. */
@@ -55,7 +58,7 @@ final class RequestOrder {
     }
   }
 
-  /** Whether the client has to be cut off, because it does not read its responses. */
+  /** Whether the stream must be ended, because the client does not read its responses. */
   boolean isFull() {
     return responses.size() > WAITING_MAX || held.size() > WAITING_MAX;
   }
@@ -90,7 +93,7 @@ final class RequestOrder {
     then = next;
   }
 
-  /** Runs the requests that can run by now. */
+  /** Runs the requests that can run now. */
   void proceed() {
     CompletableFuture<Identity> known = awaited;
     Identified next = then;

@@ -50,7 +50,7 @@ final class SharedBatches {
     }
   }
 
-  /** A batch of at most {@code batchBytesMax} that answers {@code wanted}; null if none does. */
+  /** A batch of at most {@code batchBytesMax} that satisfies {@code wanted}; null if none does. */
   @Nullable WatchBatch find(Reading wanted, long batchBytesMax) {
     for (Entry entry : entries) {
       if (entry.from == wanted.from()
@@ -64,7 +64,9 @@ final class SharedBatches {
     return null;
   }
 
-  /** The last revision to read for {@code wanted}, so that its next read meets a kept batch. */
+  /**
+   * The last revision to read for {@code wanted}, so that its next read lines up with a kept batch.
+   */
   long lastToRead(Reading wanted) {
     long last = wanted.to();
     for (Entry entry : entries) {

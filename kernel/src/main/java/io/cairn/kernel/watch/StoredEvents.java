@@ -20,7 +20,7 @@ final class StoredEvents implements EventCursor {
   private final StorageView view;
   private Cursor records;
 
-  /** The revisions to read, if they are chosen, and how many of them have been begun. */
+  /** The revisions to read, if only some are selected, and how many of them have been started. */
   private final long[] chosen;
 
   private int begun;
@@ -31,7 +31,7 @@ final class StoredEvents implements EventCursor {
 
   /**
    * A cursor on the first event of the revisions {@code from} to {@code to}, both inclusive,
-   * without the first {@code fromSub} changes of the former.
+   * without the first {@code fromSub} changes of revision {@code from}.
    */
   StoredEvents(StorageEngine engine, long from, int fromSub, long to) {
     this.view = engine.view();
@@ -56,7 +56,7 @@ final class StoredEvents implements EventCursor {
     try {
       advance();
     } catch (RuntimeException damaged) {
-      close(); // An open view keeps the engine from using space again.
+      close(); // An open view keeps the engine from reusing space.
       throw damaged;
     }
   }

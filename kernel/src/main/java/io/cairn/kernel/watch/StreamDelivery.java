@@ -52,12 +52,15 @@ final class StreamDelivery {
   // While one of the following three is set, requests wait, because a response must not come in
   // between.
 
-  /** It was sent only some fragments of a revision; the others precede all other messages. */
+  /**
+   * The watcher that has been sent only some fragments of a revision. The rest precedes all other
+   * messages.
+   */
   private @Nullable Watcher partlySent;
 
   private boolean progressRequested;
 
-  /** Set while the stream answers a request for progress. */
+  /** Set while the stream serves a progress request. */
   private @Nullable ProgressSweep sweep;
 
   /** The newest revision of which events have been sent. */
@@ -156,8 +159,8 @@ final class StreamDelivery {
       if (inbox.isSignalled()) {
         takeSignals();
       }
-      // Read before the rights: the stream sends only revisions that were published before they
-      // changed.
+      // Read this before the rights: the stream sends only revisions that were published before
+      // they changed.
       long published = statePublisher.state().revision();
       AccessView access = rights.unsettled();
       if (access != null && !settle(access)) {
@@ -209,7 +212,7 @@ final class StreamDelivery {
   }
 
   /**
-   * Ends a watcher whose next revision has been compacted. Its id stays in use until the client
+   * Cancels a watcher whose next revision has been compacted. Its id stays in use until the client
    * cancels it.
    */
   private WatchMessage compacted(Watcher watcher, long compactRevision) {
@@ -232,7 +235,8 @@ final class StreamDelivery {
     if (stock == null) {
       return null;
     }
-    // Also if nothing was fetched for this watcher, because its events may have been evicted.
+    // Do this even if nothing was fetched for this watcher, because its events may have been
+    // evicted.
     fetchNext();
     @Nullable WatchBatch watchBatch = stock.fetched();
     if (watchBatch != null) {
@@ -335,7 +339,7 @@ final class StreamDelivery {
     return true;
   }
 
-  @SuppressWarnings("ReferenceEquality") // No watcher equals another one.
+  @SuppressWarnings("ReferenceEquality") // Watchers are compared by identity.
   private void revoke(Watcher watcher, Reason denied) {
     remove(watcher.id);
     ResponseHeader header = memberStatus.header(statePublisher.state().revision());
@@ -372,9 +376,9 @@ final class StreamDelivery {
   }
 
   /**
-   * Begins to answer a request for progress. As in etcd, the request is dropped if a watcher is
-   * catching up or has not started yet, and the client asks again. If events of a batch have been
-   * sent that is still being noted, the request keeps waiting.
+   * Starts to serve a progress request. As in etcd, the request is dropped if a watcher is catching
+   * up or has not started yet, and the client asks again. If events have been sent from a batch
+   * that is still being noted, the request keeps waiting.
    */
   private void beginSweep() {
     long revision = hub.revision();

@@ -29,10 +29,11 @@ final class StreamInbox {
   record Stock(@Nullable WatchBatch fetched, long to, long[] noted) {}
 
   /**
-   * What the client has not been sent.
+   * The data that has not been sent to the client yet.
    *
    * @param slowWatchers the watchers that are catching up on history
-   * @param revisions the revisions that are noted with the others; one for a watcher of everything
+   * @param revisions the revisions that are noted for the other watchers; one for a watcher of
+   *     everything
    */
   record Backlog(int slowWatchers, long revisions) {}
 
@@ -45,7 +46,7 @@ final class StreamInbox {
   private final ArrayDeque<Watcher> ready = new ArrayDeque<>();
   // The stream has been woken, and its queue has not been empty since.
   private boolean woken;
-  // Changed under the lock; the stream's thread reads them without, before each message. If it
+  // Changed under the lock; the stream's thread reads them without it, before each message. If it
   // misses a change, the thread that made the change sees that the queue was empty, and wakes the
   // stream.
   private volatile boolean ticked;
@@ -55,7 +56,8 @@ final class StreamInbox {
   // The watcher of this stream whose events the catch-up lane reads, or has read and not handed
   // over.
   private @Nullable Watcher fetching;
-  // The watchers that the catch-up lane has, or will get; they are not in the queue.
+  // The number of watchers that the catch-up lane is reading for or will read for. They are not in
+  // the queue.
   private int left;
 
   StreamInbox(StatePublisher statePublisher, MemoryCharge charge, Runnable wake) {
@@ -146,7 +148,7 @@ final class StreamInbox {
 
   /**
    * The events and revisions that {@code watcher} can send, up to revision {@code limit}; null
-   * while the catch-up lane has it.
+   * while the catch-up lane reads for it.
    */
   @Nullable Stock take(Watcher watcher, long limit) {
     synchronized (lock) {
@@ -265,7 +267,7 @@ final class StreamInbox {
 
   // Any thread.
 
-  /** What waits for the client now. */
+  /** The data that is currently waiting to be sent to the client. */
   Backlog backlog() {
     synchronized (lock) {
       int slow = left;

@@ -136,7 +136,7 @@ final class StreamRequests {
     return new KeyRange(key, request.rangeEnd());
   }
 
-  /** Cancels a watcher; without a response if there is none with that id, as in etcd. */
+  /** Cancels a watcher. As in etcd, there is no response if no watcher has that id. */
   void cancel(long watchId) {
     if (delivery.remove(watchId)) {
       order.respond(new WatchMessage.Canceled(header(), watchId, 0, null));

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
  *
  * <p>The apply lane calls {@link #published} once per batch. It notes with each watcher the
  * revisions that have events for it, and wakes each stream at most once until the stream has
- * emptied its queue. A lane of the hub's own handles timers: progress notifications, and streams
- * that require a leader.
+ * emptied its queue. A dedicated lane handles timers: progress notifications, and streams that
+ * require a leader.
  */
 @ThreadSafe
 final class WatchHub {
@@ -138,9 +138,7 @@ final class WatchHub {
     }
   }
 
-  /**
-   * Ticks {@code stream} after the progress interval, extended by up to a tenth, and repeatedly.
-   */
+  /** Ticks {@code stream} repeatedly, at the progress interval plus up to 10% of jitter. */
   void keepTicking(ClientStream stream) {
     lane.execute(() -> tickLater(stream));
   }
@@ -178,8 +176,11 @@ final class WatchHub {
     wakes.streams.forEach(StreamInbox::wake);
   }
 
-  /** Has all streams look whether their watchers are still permitted, if that may have changed. */
-  @SuppressWarnings("ReferenceEquality") // A view never changes: the same one says the same.
+  /**
+   * Makes all streams check the permissions of their watchers again, if access control has changed.
+   */
+  @SuppressWarnings(
+      "ReferenceEquality") // Views are immutable, so the same view gives the same result.
   private void noticeAccess() {
     AccessView now = callers.view();
     if (now != access) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the caller of a stream may still read what it watches, whenever access control
  * has changed.
  *
- * <p>The caller keeps the identity with which it created its watchers: that its token expires, or
- * that its token is older than a change of some role, takes no right away. That its user was
- * deleted or has another password does.
+ * <p>The caller keeps the identity with which it created its watchers. It loses no rights when its
+ * token expires or is older than a change of a role. It loses them when its user is deleted or gets
+ * another password.
  */
 @OnLane("caller")
 final class WatchRights {
@@ -32,10 +32,10 @@ final class WatchRights {
   /** The state of access control in which every watcher was permitted. */
   private @Nullable AccessView settled;
 
-  /** Null as long as access control was off whenever a watcher was created. */
+  /** Null if every watcher so far was created while access control was off. */
   private @Nullable Identity identity;
 
-  /** The user as it was then, if the caller has a token for it. */
+  /** The user's record at the time of authentication, if the caller has a token. */
   private @Nullable UserRecord user;
 
   private @Nullable CompletableFuture<Identity> awaited;
@@ -45,19 +45,20 @@ final class WatchRights {
     this.caller = caller;
   }
 
-  /** The state of access control if watchers have to be looked at again, else null. */
-  @SuppressWarnings("ReferenceEquality") // A view never changes: the same one says the same.
+  /** The state of access control if watchers have to be checked again, else null. */
+  @SuppressWarnings(
+      "ReferenceEquality") // Views are immutable, so the same view gives the same result.
   @Nullable AccessView unsettled() {
     AccessView view = callers.view();
     return view == settled ? null : view;
   }
 
-  /** Every watcher that is left is permitted in {@code view}. */
+  /** Records that every remaining watcher is permitted in {@code view}. */
   void settle(AccessView view) {
     settled = view;
   }
 
-  /** A watcher is created in the name of {@code known}. */
+  /** Records that a watcher is created on behalf of {@code known}. */
   void identified(Identity known) {
     identity = new Identity(known.user(), Long.MAX_VALUE, known.roles());
     user = caller.token() == null ? null : find(callers.view(), known.user());
@@ -66,8 +67,8 @@ final class WatchRights {
   /**
    * Authenticates the caller of watchers that were created while access control was off.
    *
-   * @param whenKnown runs on any thread when the caller is known, if that takes longer
-   * @return false if it takes longer
+   * @param whenKnown runs on any thread when the caller is known, if that does not happen at once
+   * @return false if authentication is still in progress
    */
   boolean identify(Runnable whenKnown) {
     if (identity != null) {
@@ -85,7 +86,7 @@ final class WatchRights {
     return answer.isDone();
   }
 
-  /** Why the caller has no rights at all any more, or null. */
+  /** Why the caller has lost all rights, or null. */
   @Nullable Reason rejectionOfCaller(AccessView view) {
     CompletableFuture<Identity> answer = awaited;
     awaited = null;

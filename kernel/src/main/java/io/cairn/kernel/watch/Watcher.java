@@ -22,7 +22,7 @@ final class Watcher {
   /** How many revisions may be noted; etcd queues as many responses. */
   static final int NOTED_MAX = 128;
 
-  /** The objects of a watcher and its entries in the registries, without its keys. */
+  /** The memory of a watcher and its entries in the registries, without its keys. */
   private static final int WATCHER_BYTES = 448;
 
   /** An array of this length is part of {@link #WATCHER_BYTES}. */
@@ -46,7 +46,7 @@ final class Watcher {
   /** The memory that was charged when the watcher was requested. */
   final int chargedBytes;
 
-  /** Guarded by the hub's lock: the watcher's place in its group. */
+  /** Guarded by the hub's lock: the watcher's position in its group. */
   int groupSlot;
 
   // Guarded by the stream's lock.
@@ -183,7 +183,7 @@ final class Watcher {
     return forgottenFrom != 0;
   }
 
-  /** Starts while {@code revision} is the newest. */
+  /** Starts the watcher while {@code revision} is the newest revision. */
   void begin(long revision) {
     next = startRevision == 0 ? revision + 1 : startRevision;
     liveFrom = Math.max(revision + 1, startRevision);
@@ -205,7 +205,7 @@ final class Watcher {
     liveFrom = Math.max(liveFrom, revision + 1);
   }
 
-  /** The noted numbers up to {@code limit}, in an array of their own. */
+  /** The noted numbers up to {@code limit}, in a new array. */
   long[] copyNoted(long limit) {
     int count = notedCount;
     while (count > 0 && notedAt(count - 1) > limit) {

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watchers of the same range, in no order. Each has its slot, so that it is removed in constant
+ * Watchers of the same range, in no order. Each knows its slot, so that it is removed in constant
  * time. Guarded by the hub's lock.
  */
 final class WatcherGroup {

@@ -60,13 +60,13 @@ final class WatcherRegistry {
     everything.forEach(action);
   }
 
-  /** Visits all watchers but those of everything. */
+  /** Visits all watchers except those that watch everything. */
   void forEachOfSome(Consumer<Watcher> action) {
     singles.values().forEach(group -> group.forEach(action));
     ranges.forEach(action);
   }
 
-  /** Visits the watchers of {@code key}, without those of everything. */
+  /** Visits the watchers of {@code key}, except those that watch everything. */
   void forEach(Bytes key, Consumer<Watcher> action) {
     if (!singles.isEmpty()) {
       WatcherGroup group = singles.get(key);

@@ -24,7 +24,8 @@
  * <p><b>Locks.</b> The hub's lock guards the registry of watchers: held by the apply lane while it
  * notes one batch, and while a watcher is added or removed. A stream's lock guards the noted
  * numbers and the queue of watchers with events to send: held for a few array operations, possibly
- * inside the hub's. Nothing is called, read or encoded under either.
+ * inside the hub's. Nothing is read or encoded under either, and only the client's memory account
+ * is called.
  *
  * <p>Knows published state, the recent log and the engine's table of revisions; knows nothing of
  * requests other than watches, of how messages are encoded or how records are created.
