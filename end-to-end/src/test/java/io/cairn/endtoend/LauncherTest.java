@@ -177,6 +177,33 @@ final class LauncherTest {
     assertThat(ended.lines()).anyMatch(line -> line.contains("no storage backend 'clay'"));
   }
 
+  /** A member binds its ports before it opens its data, so the ports do not show readiness. */
+  @Test
+  void localClusterTakesReadinessFromTheLogs() throws Exception {
+    Files.copy(BIN.resolve("cairn-local-cluster"), scratch.resolve("cluster"));
+    Path member =
+        Files.writeString(
+            scratch.resolve("cairn"),
+            """
+            #!/bin/sh
+            echo 'ready to serve client requests'
+            read -r _ <>exit
+            """);
+    assertThat(member.toFile().setExecutable(true)).isTrue();
+    // The members block on the pipe until the script has printed its first line.
+    String script =
+        """
+        mkfifo exit && exec 3<>exit
+        sh ./cluster data | { read -r line; echo "$line"; printf '\\n\\n\\n' >&3; cat; }
+        """;
+
+    var ended =
+        ServerProcess.run(
+            scratch, Map.of("PATH", "/usr/bin:/bin"), List.of("/bin/sh", "-c", script));
+
+    assertThat(ended.lines().getFirst()).startsWith("three members serve clients");
+  }
+
   /** Members without a backend end before they listen anywhere. */
   @Test
   void localClusterRenewsCertificatesThatEndSoon() throws Exception {
