@@ -15,7 +15,7 @@ import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.tls.TlsProvider;
 import jakarta.inject.Singleton;
 
-/** Offers users, roles and permissions to a distribution, which provides {@link LoginOptions}. */
+/** Adds role-based access control to a distribution, which must provide {@link LoginOptions}. */
 @Module
 public interface RbacModule {
   /** Users, roles and permissions may take a sixth of the heap. */
@@ -37,11 +37,11 @@ public interface RbacModule {
   @Binds
   IssuedTokens issuedTokens(RbacAuthenticator authenticator);
 
-  /** Verifies the certificate of a token issuer. Without it, the JDK does. */
+  /** Verifies the certificate of a token issuer. If no provider is bound, the JDK verifies it. */
   @BindsOptionalOf
   TlsProvider tls();
 
-  /** Not needed by a server. */
+  /** Bound only by simulations and tests; a server does not need it. */
   @BindsOptionalOf
   SecretSource secretSource();
 }

@@ -37,14 +37,14 @@ final class ClientLoad {
     this.halvedNanos = nowNanos;
   }
 
-  /** The lower the rank, the sooner the client is served. Its host counts first. */
+  /** Clients with a lower rank are served sooner. The host's counter is the most significant. */
   long rank(Client client) {
     return ((long) counters[client.host] << 32)
         + counters[client.connection]
         + counters[client.user];
   }
 
-  /** An attempt starts to wait. Its user is not counted: many clients share one name. */
+  /** Counts a queued attempt. The user is not counted, because many clients share one name. */
   void arrived(Client client) {
     add(client.host, 1);
     add(client.connection, 1);

@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The hashes that every Java platform has. */
+/** Hash functions that every Java platform provides. */
 final class Digests {
   private Digests() {}
 

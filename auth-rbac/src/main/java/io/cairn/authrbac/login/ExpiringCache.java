@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A cache that is bounded in bytes. Expired entries go first, then the least recently used. */
+/** A cache bounded in bytes. It evicts expired entries first, then the least recently used. */
 @ThreadSafe
 final class ExpiringCache<V> {
-  /** A node of the map, an entry, and the objects of its key. */
+  /** The overhead of an entry: the map node, the entry itself, and the objects of its key. */
   private static final int ENTRY_BYTES = 112;
 
   private static final long SWEEP_MILLIS = 1000;
@@ -43,7 +43,7 @@ final class ExpiringCache<V> {
     return entry != null && clockMillis.getAsLong() < entry.untilMillis ? entry : null;
   }
 
-  /** Adds an entry, unless it would displace all others. */
+  /** Adds an entry, unless it is larger than the whole cache. */
   synchronized void put(String key, Entry<V> entry) {
     Entry<V> former = entries.remove(key);
     if (former != null) {

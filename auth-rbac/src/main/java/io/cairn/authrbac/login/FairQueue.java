@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs slow work for clients that have not proved anything yet, on a lane that is created on first
- * use. The queue is bounded in bytes, and clients that ask for the same job share one run.
+ * Runs slow work for unauthenticated clients, on a lane that is created on first use. The queue is
+ * bounded in bytes, and clients that ask for the same job share one run.
  *
  * <p>A flood must not keep other clients out. The lane therefore alternates between the client with
  * the least {@link ClientLoad} and the client that has waited longest. When the queue is full, the
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class FairQueue<V> {
-  /** A waiter, its future, and the stages that depend on the future. */
+  /** The memory of a waiter, its future, and the stages that depend on the future. */
   private static final int WAITER_BYTES = 160;
 
-  /** Choosing a waiter looks at all of them. */
+  /** Bounds the cost of choosing the next waiter, which scans all of them. */
   private static final int WAITERS_MAX = 4096;
 
   private static final long SWEEP_NANOS = 50_000_000;
@@ -88,14 +88,14 @@ final class FairQueue<V> {
     List<Waiter<V>> ended;
     List<Waiter<V>> evicted = new ArrayList<>();
     synchronized (this) {
-      // A cancelled call no longer pays for its request, which its waiter still refers to.
+      // A cancelled call is no longer charged for its request, but its waiter still retains it.
       ended = time.nanos() - sweptNanos >= SWEEP_NANOS ? sweep() : List.of();
       Run<V> run = runs.computeIfAbsent(job.id, _ -> new Run<>(job));
       Waiter<V> waiter = new Waiter<>(run, caller.call(), client, WAITER_BYTES + job.bytes, result);
       bytes += waiter.bytes + (run.waiters++ == 0 ? run.id.length() : 0);
       waiters.add(waiter);
       load.arrived(client);
-      // A single job may exceed the limit, so that a small heap locks out no large token.
+      // A single job may exceed the limit, so that a large token works with a small heap too.
       while (waiters.size() > WAITERS_MAX || (bytes > bytesMax && waiters.size() > 1)) {
         Waiter<V> heaviest = waiters.remove(indexOfHeaviest());
         release(heaviest);
@@ -177,7 +177,7 @@ final class FairQueue<V> {
     return next;
   }
 
-  /** Each KiB counts like an attempt, so large jobs go first. Of equal waiters the newest goes. */
+  /** The waiter to evict. Each KiB weighs as much as an attempt; ties evict the newest. */
   private int indexOfHeaviest() {
     int heaviest = 0;
     long greatest = -1;

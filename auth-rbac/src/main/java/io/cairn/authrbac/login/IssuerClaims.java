@@ -13,7 +13,7 @@ import org.jose4j.jwt.NumericDate;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets the claims of a token as the options of its issuer say. Checks no signature. */
+/** Interprets a token's claims according to the issuer's options. Does not check the signature. */
 record IssuerClaims(JwtClaims claims, IssuerOptions options) {
   /** The allowed clock skew between issuer and member. */
   private static final long SKEW_MILLIS = 30_000;
@@ -59,11 +59,11 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
     return until.getValueInMillis() + SKEW_MILLIS;
   }
 
-  /** The user, with those of the token's roles that exist in {@code users}. */
+  /** The token's user, with the token's roles that exist in {@code users}. */
   Identity identity(AccessDirectory users) {
     Map<String, Object> all = claims.getClaimsMap();
     IssuerOptions.Claim user = options.user();
-    // A name with an unpaired surrogate would turn into another name in the log.
+    // A name with an unpaired surrogate would change when it is encoded for the Raft log.
     if (!(find(all, user.name()) instanceof String name)
         || name.isEmpty()
         || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * only while tokens arrive.
  *
  * <table>
- *   <caption>What a token causes</caption>
+ *   <caption>What happens when a token arrives</caption>
  *   <tr><th>condition</th><th>effect</th></tr>
  *   <tr><td>the last read was a minute ago</td><td>the keys are read in the background</td></tr>
  *   <tr><td>the last attempt was five minutes ago</td><td>the token waits for a read</td></tr>
@@ -52,7 +52,7 @@ final class IssuerKeys {
   /** While the issuer responds, a key that it has withdrawn is accepted for at most this long. */
   private static final long FRESH_NANOS = 300 * SECOND;
 
-  /** An outage of the issuer is bridged for this long. */
+  /** The last known keys stay usable for this long while the issuer is down. */
   private static final long USABLE_NANOS = 3600 * SECOND;
 
   private static final int TIMEOUT_MILLIS = 5000;
@@ -156,7 +156,7 @@ final class IssuerKeys {
           field("keys", keys.size()));
       return new KeySet(keys, former.generation + 1, now, now);
     } catch (IOException | GeneralSecurityException | JoseException | RuntimeException e) {
-      // The response of an issuer may be anything, and must not stop the member.
+      // A malformed response from the issuer must not stop the member.
       long now = time.nanos();
       log.warn(
           "cannot read the keys of the token issuer; its tokens are refused when the known keys"

@@ -9,13 +9,14 @@ import java.util.Optional;
 /**
  * An OpenID Connect issuer whose tokens are accepted.
  *
- * @param issuer its URL, as its tokens name it
- * @param audience what its tokens have to be made for: the client id of this cluster
- * @param keys where its keys are: a URL or the path of a file with a JSON Web Key Set; empty to ask
- *     the issuer's discovery document
- * @param authorities a PEM file with the authorities of its certificate; empty for those of the JVM
+ * @param issuer the issuer's URL, as it appears in its tokens
+ * @param audience the audience that tokens must name: the client id of this cluster
+ * @param keys the URL or file path of the issuer's JSON Web Key Set; empty to take it from the
+ *     issuer's discovery document
+ * @param authorities a PEM file with the CAs for the issuer's certificate; empty for the default
+ *     CAs
  * @param user the claim that names the user
- * @param roles the claim that names roles, if one does
+ * @param roles the claim that names roles, if any
  */
 public record IssuerOptions(
     String issuer,
@@ -25,15 +26,15 @@ public record IssuerOptions(
     Claim user,
     Optional<Claim> roles) {
   /**
-   * A claim.
+   * A claim of a token.
    *
-   * @param name its name; dots lead into objects, as in {@code realm_access.roles}
-   * @param prefix what is put before its value
+   * @param name the claim's name; dots select nested objects, as in {@code realm_access.roles}
+   * @param prefix the string that is prepended to the claim's value
    */
   public record Claim(String name, String prefix) {}
 
   /**
-   * Checks the parts.
+   * Validates the options.
    *
    * @throws IllegalArgumentException naming what is wrong
    */
@@ -57,9 +58,10 @@ public record IssuerOptions(
   }
 
   /**
-   * With keys from a connection that others can change, an attacker could log in as any user.
+   * Requires a secure URL. An attacker who could replace the keys in transit could log in as any
+   * user.
    *
-   * @throws IllegalArgumentException if {@code url} is neither HTTPS nor of this machine
+   * @throws IllegalArgumentException if {@code url} neither uses HTTPS nor points to this machine
    */
   static void requireSecure(String what, String url) {
     URI uri = URI.create(url);

@@ -51,7 +51,7 @@ final class IssuerTokens {
   /**
    * A valid token.
    *
-   * @param generation that of the keys that verified it
+   * @param generation the generation of the keys that verified it
    */
   private record Verified(Identity identity, long generation, long untilMillis) {
     private Entry<Verified> entry() {
@@ -86,7 +86,7 @@ final class IssuerTokens {
             memory.issuerTokens() - queueBytes);
   }
 
-  /** The identity that {@code token} proves; null if it may be a token of the cluster itself. */
+  /** The identity that {@code token} proves; null if the cluster itself may have issued it. */
   @Nullable CompletableFuture<Identity> identify(
       Caller caller, String token, AccessDirectory users) {
     if (token.indexOf('.') == token.lastIndexOf('.')) {

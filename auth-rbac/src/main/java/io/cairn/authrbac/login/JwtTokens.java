@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Signed tokens with etcd's claims: {@code username}, {@code revision} of access control, and
  * {@code exp}.
  *
- * <p>Signatures are verified on a lane, once for each token. Expiry goes by the wall clock, because
- * tokens travel between members.
+ * <p>Signatures are verified on a lane, once for each token. Expiry uses the wall clock, because a
+ * token is valid on every member.
  *
  * <p>Any change of users or roles outdates a token for requests on keys. For other requests it
  * stays valid, so that an administrator can make several changes with one token, until {@link

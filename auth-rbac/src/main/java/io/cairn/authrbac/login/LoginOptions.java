@@ -6,11 +6,12 @@ import java.util.Optional;
 /**
  * How users log in.
  *
- * @param tokens the kind of token that they get for their password
+ * @param tokens the kind of token that a password login returns
  * @param idleNanos how long a simple token is valid without being used
  * @param bcryptCost the cost of hashing a new password: the logarithm of the number of rounds
  * @param issuer an issuer whose tokens are accepted in addition to those of this cluster
- * @param heapBytes the member's heap, of which logins, tokens, users and roles get fixed shares
+ * @param heapBytes the size of the member's heap, of which logins, tokens, users and roles get
+ *     fixed shares
  */
 public record LoginOptions(
     TokenKind tokens,
@@ -18,10 +19,10 @@ public record LoginOptions(
     int bcryptCost,
     Optional<IssuerOptions> issuer,
     long heapBytes) {
-  /** The least cost that bcrypt allows. */
+  /** The minimum cost that bcrypt allows. */
   public static final int COST_MIN = 4;
 
-  /** The greatest cost that bcrypt allows. */
+  /** The maximum cost that bcrypt allows. */
   public static final int COST_MAX = 31;
 
   /** etcd's defaults. */
@@ -46,10 +47,10 @@ public record LoginOptions(
 
   /** Kinds of tokens. */
   public sealed interface TokenKind {
-    /** None: only certificates identify callers. */
+    /** No tokens: only certificates identify callers. */
     record None() implements TokenKind {}
 
-    /** Tokens that the members remember. */
+    /** Random tokens that the members keep in memory. */
     record Simple() implements TokenKind {}
 
     /**

@@ -45,10 +45,10 @@ final class Passwords {
 
   private final Verifier<String> verifier;
 
-  // Incremented by any thread; gives each new hash a job of its own, and so its own salt.
+  // Incremented by any thread; gives each new hash a separate job, and so a separate salt.
   private final AtomicLong hashes = new AtomicLong();
 
-  // Guarded by this. Identifies logins, so that the cache holds no password.
+  // Guarded by this. Computes the cache keys of logins, so that the cache holds no password.
   private final Mac fingerprints;
 
   @Inject
@@ -66,7 +66,7 @@ final class Passwords {
   }
 
   /**
-   * Computes a cheap hash, so that the code is compiled before the first client logs in. Otherwise
+   * Computes a cheap hash to warm up the JIT compiler before the first client logs in. Otherwise
    * the first password takes ten times as long.
    */
   void prepare() {
@@ -87,9 +87,9 @@ final class Passwords {
   }
 
   /**
-   * Completes if {@code password} is that of {@code user}, and fails with {@link
-   * Reason.AuthenticationFailed} otherwise. The failure takes as long if the user does not exist or
-   * has no password.
+   * Completes if {@code password} is the password of {@code user}, and fails with {@link
+   * Reason.AuthenticationFailed} otherwise. A failure takes the same time if the user does not
+   * exist or has no password.
    */
   CompletableFuture<?> check(
       Caller caller, String name, @Nullable UserRecord user, String password) {

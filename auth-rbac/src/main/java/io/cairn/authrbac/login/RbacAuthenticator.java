@@ -24,7 +24,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies callers by their token, else by their certificate, and checks passwords. */
+/**
+ * Identifies callers by their token or, if they have none, by their certificate. Checks passwords.
+ */
 @Singleton
 @ThreadSafe
 public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens {

@@ -4,9 +4,8 @@ package io.cairn.authrbac.login;
 import java.util.random.RandomGenerator;
 
 /**
- * Where the letters of tokens and the salts of passwords come from. A component that binds none
- * gets the platform's secure generator; another one is for simulations, which have to be
- * repeatable.
+ * The source of randomness for tokens and password salts. If a component binds none, the platform's
+ * secure generator is used. Simulations bind one in order to be repeatable.
  *
  * @param random shared by all threads
  */

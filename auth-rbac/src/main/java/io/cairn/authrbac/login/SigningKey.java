@@ -29,14 +29,14 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of signed tokens.
+ * The key for signed tokens.
  *
- * @param method how tokens are signed, by its name in RFC 7518
- * @param signing what signs; empty on a member that only verifies
- * @param verifying what verifies
+ * @param method the signature algorithm, by its name in RFC 7518
+ * @param signing the signing key; empty on a member that only verifies
+ * @param verifying the verification key
  */
 public record SigningKey(String method, Optional<Key> signing, Key verifying) {
-  /** The methods that etcd knows. */
+  /** The signature algorithms that etcd supports. */
   public static final List<String> METHODS =
       List.of(
           "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "HS256",
@@ -47,8 +47,8 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
    *
    * @param publicFile may be empty if there is a private one
    * @param privateFile empty on a member that only verifies
-   * @throws IllegalArgumentException if the files do not fit together, or not to the method; the
-   *     message names the file
+   * @throws IllegalArgumentException if the keys do not match each other or the method; the message
+   *     names the file
    * @throws IOException if a file cannot be read
    */
   public static SigningKey read(
@@ -97,7 +97,7 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
       throw new IllegalArgumentException(
           method + " needs a key for " + wanted + ", not for " + key.getAlgorithm());
     }
-    // RFC 7518, section 3.4: each method has its curve. With another every login would fail.
+    // RFC 7518, section 3.4: each method requires one curve. With another, every login would fail.
     if (key instanceof ECPublicKey ec) {
       int bits = ec.getParams().getCurve().getField().getFieldSize();
       int needed = method.equals("ES512") ? 521 : Integer.parseInt(method.substring(2));
@@ -109,7 +109,7 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
     return key;
   }
 
-  /** What a file is searched for. */
+  /** Selects the wanted object among the entries of a PEM file. */
   private interface Wanted<T> {
     @Nullable T in(Object entry);
   }
@@ -158,7 +158,7 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
     return SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(open);
   }
 
-  /** Leaves out the keys. */
+  /** Omits the keys. */
   @Override
   public String toString() {
     return "SigningKey[method=" + method + ", signs=" + signing.isPresent() + "]";

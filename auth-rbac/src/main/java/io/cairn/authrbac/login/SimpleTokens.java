@@ -46,7 +46,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private static final int LETTERS = 16;
   private static final int FINGERPRINT_BYTES = 16;
 
-  /** A token, its letters, and its key and node in the map. */
+  /** The memory of a token, its letters, and its key and node in the map. */
   private static final int TOKEN_BYTES = 136;
 
   private static final class Token {
@@ -55,9 +55,9 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     private final long low;
     private final String user;
     private final Bytes password;
-    // Written by any thread that uses the token. Any of several concurrent writes will do.
+    // Written by any thread that uses the token. It does not matter which concurrent write wins.
     private volatile long usedNanos;
-    // Set by any thread, always to the same letters. They save a hash for each further request.
+    // Set by any thread, always to the same letters. Caching them saves a hash per request.
     private volatile byte @Nullable [] letters;
 
     private Token(ByteBuffer digest, UserRecord user, long nowNanos) {
@@ -86,14 +86,14 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private final long ttlNanos;
   private final long bytesMax;
 
-  /** By log index. Changed under the lock, read without it. */
+  /** The tokens by log index. Changed under the lock, read without it. */
   private final Map<Long, Token> issued = new ConcurrentHashMap<>();
 
   // Guarded by this.
   private long bytes;
   private long sweptNanos;
 
-  /** Tokens that live as long as {@code options} say. */
+  /** Creates an empty set of tokens with the idle timeout of {@code options}. */
   public SimpleTokens(LoginOptions options, TimeSource time) {
     this(options, time, Optional.empty());
   }
@@ -192,7 +192,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     return CompletableFuture.completedFuture(new Identity(token.user, users.revision()));
   }
 
-  /** The time that this takes does not depend on how many letters are right. */
+  /** Compares in constant time, so that timing does not reveal how many letters are right. */
   private static boolean hasLetters(Token token, String text) {
     byte[] letters = token.letters;
     if (letters != null) {
@@ -219,7 +219,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   public long issuedAt(String token) {
     int first = LETTERS + 1;
     if (token.length() <= first || token.indexOf('.') != LETTERS || token.charAt(first) <= '0') {
-      return 0; // That includes a sign or a leading zero.
+      return 0; // This also rejects a sign or a leading zero.
     }
     try {
       return Long.parseLong(token, first, token.length(), 10);

@@ -8,13 +8,13 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletableFuture;
 
-/** A kind of tokens. */
+/** Issues and verifies one kind of token. */
 @ThreadSafe
 interface Tokens {
   /** The identity that {@code token} proves. Fails with a {@link TokenRefusal} if it is invalid. */
   CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users);
 
-  /** Makes a token for a user that has logged in. */
+  /** Creates a token for a user that has logged in. */
   Login issue(String user, AccessDirectory users);
 
   /** The log index of the command that issued {@code token}; 0 if none did. */

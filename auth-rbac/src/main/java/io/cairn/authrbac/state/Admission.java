@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the memory of users, roles and permissions by refusing commands before they are proposed.
  *
- * <p>Only commands that add something are refused. Loading and applying know no limit, so a member
- * starts with whatever the cluster has accepted.
+ * <p>Only commands that add something are refused. Loading and applying enforce no limit, so a
+ * member starts with whatever the cluster has accepted.
  */
 @ThreadSafe
 final class Admission {
@@ -24,7 +24,7 @@ final class Admission {
   private final long bytesMax;
   private final Supplier<RbacState> applied;
 
-  // Guarded by this: the growth by commands that are in flight.
+  // Guarded by this. The memory that is reserved for commands in flight.
   private long reservedBytes;
 
   Admission(long bytesMax, Supplier<RbacState> applied) {
@@ -56,7 +56,9 @@ final class Admission {
     reservedBytes -= bytes;
   }
 
-  /** The administrator can always be set up, so that access control can be turned on. */
+  /**
+   * The memory that a command adds. Setting up root is free, so that auth can always be enabled.
+   */
   private static long growth(RbacState state, AuthRequest command) {
     return switch (command) {
       case AuthRequest.UserAdd(String name, String _, boolean _) ->

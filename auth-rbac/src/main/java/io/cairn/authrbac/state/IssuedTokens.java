@@ -10,9 +10,11 @@ public interface IssuedTokens {
   /** The entry {@code index} has issued a token to {@code user}. */
   void issued(String fingerprint, long index, UserRecord user);
 
-  /** No token that was issued before is valid any more. */
+  /** Invalidates all tokens that were issued before. */
   void clear();
 
-  /** Access control is on, so clients will log in. Does nothing if that needs no preparation. */
+  /**
+   * Announces that access control is on, so that logins can be prepared. Does nothing by default.
+   */
   default void expectLogins() {}
 }

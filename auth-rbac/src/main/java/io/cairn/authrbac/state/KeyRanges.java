@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The union of ranges, as disjoint intervals that do not touch, ascending. */
+/** A union of key ranges, held as sorted intervals that neither overlap nor touch. */
 final class KeyRanges {
   /** The end is exclusive. An empty end means that the interval has no upper bound. */
   private record Interval(Bytes begin, Bytes end) {
@@ -57,7 +57,10 @@ final class KeyRanges {
     return new KeyRanges(united);
   }
 
-  /** The end of the interval that contains {@code key}: empty if it has none, null if none does. */
+  /**
+   * The end of the interval that contains {@code key}; empty if that interval is unbounded, null if
+   * there is no such interval.
+   */
   @Nullable Bytes endAround(Bytes key) {
     int found = Arrays.binarySearch(begins, key);
     int at = found >= 0 ? found : -found - 2;

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Users with roles, and roles with permissions, as etcd has them. */
+/** Users with roles, and roles with permissions, as in etcd. */
 @ThreadSafe
 public final class RbacAccess implements AccessControl {
   private static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
@@ -32,7 +32,7 @@ public final class RbacAccess implements AccessControl {
   private final IssuedTokens tokens;
   private final Admission admission;
 
-  // Written by the apply lane, read by any thread; the state itself never changes.
+  // Written by the apply lane, read by any thread. Each state is immutable.
   private volatile RbacState state = RbacState.empty();
 
   /** Access control without a limit on the memory of users and roles. */
@@ -79,7 +79,7 @@ public final class RbacAccess implements AccessControl {
         loaded = withRow(loaded, rows.key(), rows.value());
       }
     }
-    // The rows do not say which tokens have ended, so all that might have ended are dropped.
+    // The rows do not record token invalidations, so drop all tokens that might be invalid.
     tokens.clear();
     state = loaded.withoutOlderTokens();
     if (loaded.enabled()) {

@@ -45,7 +45,7 @@ record RbacState(
     return new RbacState(enabled, next, users, roles, bytes, tokensSince);
   }
 
-  /** The state in which all tokens of earlier revisions have ended. */
+  /** This state with all tokens of earlier revisions invalidated. */
   RbacState withoutOlderTokens() {
     return new RbacState(enabled, revision, users, roles, bytes, revision);
   }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class Role {
-  /** The objects of a role and its node in the map. */
+  /** The memory of a role's objects and its node in the map. */
   private static final int ROLE_BYTES = 208;
 
-  /** The offset of a permission, and the objects of its interval in {@link KeyRanges}. */
+  /** The memory of a permission's offset and of its interval in {@link KeyRanges}. */
   private static final int PERMISSION_BYTES = 112;
 
   private record Ranges(KeyRanges readable, KeyRanges writable) {}
@@ -105,7 +105,9 @@ final class Role {
     return rest;
   }
 
-  /** The keys that the role may write, or else read. */
+  /**
+   * The keys that the role may write if {@code writes} is true, or else the keys that it may read.
+   */
   KeyRanges permitted(boolean writes) {
     Ranges known = ranges;
     if (known == null) {

@@ -14,13 +14,13 @@ record User(UserRecord stored, long passwordSince) {
   /** The name of the administrator, and of the role that permits everything. */
   static final String ROOT = "root";
 
-  /** The objects of a user, its node in the map, and a bcrypt hash. */
+  /** The memory of a user's objects, its node in the map, and a bcrypt hash. */
   private static final int USER_BYTES = 224;
 
   private static final int ROLE_BYTES = 8;
 
   User {
-    // Thousands of users may hold the same role.
+    // Role names are interned, because thousands of users may hold the same role.
     stored = stored.withRoles(stored.roles().stream().map(String::intern).toList());
   }
 
@@ -29,7 +29,7 @@ record User(UserRecord stored, long passwordSince) {
     return bytesOfUser(stored.name()) + stored.roles().stream().mapToLong(User::bytesOfGrant).sum();
   }
 
-  /** Names count twice, here and for roles: rows and responses hold a copy. */
+  /** Names of users and roles are charged twice, because rows and responses hold a copy. */
   static long bytesOfUser(String name) {
     return USER_BYTES + 2L * Bytes.utf8(name).length();
   }
