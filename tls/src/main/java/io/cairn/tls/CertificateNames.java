@@ -36,14 +36,14 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   /** Host names may contain underscores, as the names of containers do. */
   private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]*+");
 
-  /** The JDK also takes shorter forms, such as {@code 127.1}, for addresses. */
+  /** A strict IPv4 literal. The JDK would also accept shorter forms, such as {@code 127.1}. */
   private static final Pattern IPV4 =
       Pattern.compile("((0|[1-9][0-9]{0,2})\\.){3}(0|[1-9][0-9]{0,2})");
 
   /** The characters of a {@code PrintableString}, and two that Go tolerates in it. */
   private static final Pattern PRINTABLE = Pattern.compile("[A-Za-z0-9 '()+,./:=?*&-]*+");
 
-  /** The JDK's own decoder is not used: it drops all names if it dislikes one of them. */
+  /** Decodes the names. The JDK's decoder is not used: it drops all names if it rejects one. */
   static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
     try {
       List<AltName> altNames = new ArrayList<>();
@@ -71,7 +71,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
     return name;
   }
 
-  /** The common name may be a user name. It has no escapes, and the last of several counts. */
+  /** The last common name of the subject, unescaped, because it may be used as a user name. */
   private static String commonNameOf(X509Certificate certificate) throws IOException {
     String name = "";
     for (RDN part :

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class CertificatePool {
   private final Map<String, List<ParsedCertificate>> bySubject = new LinkedHashMap<>();
 
-  /** Why the certificates of a subject were left out. */
+  /** The parse errors of the certificates that were left out, by subject. */
   private final Map<String, String> malformed = new LinkedHashMap<>();
 
   private CertificatePool() {}
@@ -54,7 +54,7 @@ final class CertificatePool {
         .anyMatch(each -> each.x509().equals(certificate.x509()));
   }
 
-  /** The certificates that have the name of the issuer of {@code child}, the likeliest first. */
+  /** The certificates whose subject is the issuer of {@code child}, the most likely one first. */
   List<ParsedCertificate> listIssuers(ParsedCertificate child) {
     return bySubject.getOrDefault(child.issuer(), List.of()).stream()
         .sorted(Comparator.comparing(each -> !each.isLikelyIssuerOf(child)))

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * revocation, names and address. Thread-safe.
  *
  * <p>The JDK adds its own checks to a trust manager unless it is an {@link
- * X509ExtendedTrustManager}, so this class has the last word.
+ * X509ExtendedTrustManager}, so only the checks of this class apply.
  */
 final class PeerTrustManager extends X509ExtendedTrustManager {
   private final Rules rules;

@@ -26,7 +26,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** TLS as the server's options describe it, from PEM files that are read again when they change. */
+/** Provides TLS from the PEM files in the server's options, and reloads them when they change. */
 @Singleton
 public final class PemTlsProvider implements TlsProvider, MetricSource {
   private static final double SECONDS_PER_DAY = 86_400;

@@ -63,7 +63,7 @@ public record Protocols(List<String> versions, List<String> suites) {
    * @param min the lowest version
    * @param max the highest version; empty for the newest
    * @param suites names of cipher suites
-   * @throws IllegalArgumentException with etcd's text if a version or suite is unknown
+   * @throws IllegalArgumentException with etcd's message if a version or suite is unknown
    */
   public static Protocols of(String min, String max, List<String> suites) {
     for (String version : List.of(min, max)) {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * chain is valid. Thread-safe.
  *
  * <p>The JDK does not consult the trust manager when it resumes a session. It also issues a new
- * ticket each time and ignores the session timeout for tickets, so a client could stay in forever.
- * But tickets and sessions belong to one {@link SSLContext}. That context is therefore replaced
- * when the first certificate that it has accepted expires. Every client then performs one full
- * handshake, and no state is kept per client.
+ * ticket each time and ignores the session timeout for tickets, so a client could keep resuming
+ * forever. But tickets and sessions belong to one {@link SSLContext}. That context is therefore
+ * replaced when the first certificate that it has accepted expires. Every client then performs one
+ * full handshake, and no state is kept per client.
  */
 final class SessionScope {
   /** The lifetime of cached sessions, and the lifetime that tickets announce. */

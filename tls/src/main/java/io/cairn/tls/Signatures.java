@@ -28,7 +28,7 @@ import org.bouncycastle.operator.bc.BcECContentVerifierProviderBuilder;
 final class Signatures {
   private static final int RSA_BITS_MIN = 1024;
 
-  /** These two bound the time that the remote side can make one signature check take. */
+  /** This limit and the next bound the time of a signature check for the remote side. */
   private static final int RSA_BITS_MAX = 8192;
 
   private static final int RSA_EXPONENT_BITS_MAX = 31;
@@ -140,7 +140,7 @@ final class Signatures {
     PublicKey key = issuer.x509().getPublicKey();
     try {
       if (!P224.equals(info(key).getAlgorithm().getParameters())) {
-        // The JDK remembers the result, so a client that returns costs no signature check.
+        // The JDK caches the result, so a returning client costs no signature check.
         child.x509().verify(key);
       } else if (!P224Signature.isValid(child.x509(), info(key))) {
         throw new SignatureException("the signature does not match");

@@ -115,7 +115,7 @@ record SslContextFactory(
       engine.setSSLParameters(parameters);
     } else {
       engine.setNeedClientAuth(port.demandsCertificates());
-      // The peer port serves its pages over HTTP/1.1 only, and members offer nothing but h2.
+      // The peer port serves its HTTP endpoints over HTTP/1.1 only, and members offer only h2.
       List<String> preferred =
           role == Role.CLIENT_LISTENER ? List.of(HTTP2, HTTP1) : List.of(HTTP1, HTTP2);
       // An empty result continues without a protocol; the JDK's default would refuse such clients.

@@ -59,7 +59,10 @@ final class SystemCas implements TrustedCas {
     return loaded().pool();
   }
 
-  /** A request that named every public CA would be too large for some clients. */
+  /**
+   * Returns none: a certificate request that named every public CA would be too large for some
+   * clients.
+   */
   @Override
   public List<X509Certificate> advertised() {
     return List.of();

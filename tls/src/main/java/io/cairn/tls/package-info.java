@@ -8,7 +8,7 @@
  *       contents of its files. {@code ReloadingEngines} replaces them when the files change, and
  *       {@code SessionScope} when a certificate in a resumable session expires.
  *   <li>{@code PeerTrustManager} decides whether a certificate is accepted. It checks revocation,
- *       names and the address, and has {@code ChainVerifier} check the chain by Go's rules.
+ *       names and the address, and uses {@code ChainVerifier} to check the chain by Go's rules.
  *   <li>{@code ClientContexts} applies the same rules to services outside the cluster.
  *   <li>{@code CertificateAuthority} creates certificates.
  * </ul>
