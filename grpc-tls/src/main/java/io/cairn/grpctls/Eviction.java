@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SequencedCollection;
 
 /**
- * Makes room when too many connections have not identified themselves.
+ * Chooses a connection to close when too many connections have not identified themselves.
  *
  * <p>Refusing the newest connection would let anyone lock others out by holding idle connections.
  * So the oldest connection of the host with the most connections is closed. A host that floods the

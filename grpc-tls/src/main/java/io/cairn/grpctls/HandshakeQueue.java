@@ -7,18 +7,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow steps of handshakes that wait for a thread, in the order of their arrival while none has
- * to wait for long.
+ * The slow steps of handshakes that wait for a thread, in arrival order as long as none waits long.
  *
- * <p>When more clients connect than can be served, that order would let all of them wait until they
- * give up, and their signatures would be computed for nothing. So as soon as the oldest step has
- * waited for {@link #PATIENCE_NANOS}, the newest is taken first: a handshake that has begun is then
- * soon finished, and the old ones follow when there is time.
+ * <p>When more clients connect than can be served, arrival order would make all of them time out,
+ * and their signatures would be computed for nothing. So as soon as the oldest step has waited for
+ * {@link #PATIENCE_NANOS}, the newest is taken first: a handshake that has begun is then soon
+ * finished, and the old ones follow when there is time.
  */
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;
 
-  /** Half of what the most impatient clients, such as etcdctl, allow for a connection. */
+  /** Half of the shortest connect timeout of common clients, such as etcdctl. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final transient Ticker clock;
@@ -39,7 +38,7 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
     return offerLast(new Step(task, clock.nanoTime()));
   }
 
-  /** Removes {@code task}, if it is still queued. */
+  /** Removes {@code task} if it is still queued. */
   void withdraw(Runnable task) {
     for (Runnable queued : this) {
       if (queued instanceof Step step && step.task().equals(task)) {
@@ -60,7 +59,7 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
     return oldest == null ? null : preferred(oldest);
   }
 
-  /** The step to be run: {@code oldest}, which has been taken, or the newest in its place. */
+  /** The step to run: {@code oldest}, which has been dequeued, or the newest step in its place. */
   private Runnable preferred(Runnable oldest) {
     if (oldest instanceof Step step && clock.nanoTime() - step.arrival() > PATIENCE_NANOS) {
       Runnable newest = pollLast();

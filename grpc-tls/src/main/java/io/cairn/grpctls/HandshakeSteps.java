@@ -30,7 +30,9 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
   private boolean hasSucceeded;
   private boolean hasInputEnded;
 
-  /** Adds the input to {@code memory}, and releases that when the handshake has succeeded. */
+  /**
+   * Charges the input to {@code memory}, and releases the charge when the handshake has succeeded.
+   */
   HandshakeSteps(HandshakeThreads threads, MemoryCharge memory) {
     this.memory = memory;
     this.threads = threads;

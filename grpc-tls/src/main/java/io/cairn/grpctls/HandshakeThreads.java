@@ -24,13 +24,13 @@ import java.util.concurrent.TimeUnit;
 final class HandshakeThreads {
   private static final long IDLE_SECONDS = 30;
 
-  /** With one, puts that keep two processors busy would leave it too little of them. */
+  /** A single thread would get too little CPU time while puts keep two processors busy. */
   private static final int THREADS_MIN = 2;
 
   private final HandshakeQueue queue = new HandshakeQueue(Ticker.systemTicker());
   private final Executor threads;
 
-  /** Threads called {@code tls-<kind>}, as many as suit this machine. */
+  /** Creates threads named {@code tls-<kind>}: one per two processors, but at least two. */
   HandshakeThreads(String kind) {
     this(kind, Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors() / 2));
   }

@@ -30,7 +30,7 @@ public final class RejectionLog {
   private long begunNanos = System.nanoTime();
   private int untold;
 
-  /** A log for the endpoint called {@code client} or {@code peer}. */
+  /** A log for the endpoint named {@code client} or {@code peer}. */
   public RejectionLog(String endpoint, EventLog log) {
     this.message = "rejected connection on " + endpoint + " endpoint";
     this.log = log;

@@ -26,17 +26,18 @@ public final class ServerSockets {
   private final ChannelGroup sockets;
   private final ChannelGroup connections;
 
-  /** No sockets yet; they will run on {@code acceptor}. */
+  /** Creates an empty set of sockets, which will run on {@code acceptor}. */
   public ServerSockets(EventExecutor acceptor) {
     this.sockets = new DefaultChannelGroup(acceptor);
-    // Once closed, it also closes a connection that was accepted in the last moment.
+    // Once closed, this group also closes connections that are accepted during the shutdown.
     this.connections = new DefaultChannelGroup(acceptor, true);
   }
 
   /**
-   * Makes {@code listener} listen on {@code address}, a port or a Unix socket, and waits for that.
+   * Makes {@code listener} listen on {@code address}, a port or a Unix socket, and waits until it
+   * is bound.
    *
-   * @param handler makes the first handler of each connection
+   * @param handler creates the first handler of each connection
    * @return the address with its port
    * @throws IOException naming the address, if it cannot be bound
    */
@@ -64,7 +65,7 @@ public final class ServerSockets {
           ? new InetSocketAddress(address.address().getAddress(), inet.getPort())
           : address.address();
     } catch (IOException e) {
-      // In Go's words, since scripts look for them.
+      // The wording is Go's, because scripts search for it.
       throw new IOException(
           file == null
               ? "listen tcp " + NetUtil.toSocketAddressString(address.address())
@@ -79,7 +80,7 @@ public final class ServerSockets {
     return connections.close();
   }
 
-  /** Closes everything at once. An event loop that ends may leave its sockets open. */
+  /** Closes all sockets at once, because an event loop that stops may leave them open. */
   public void stop() {
     ChannelGroupFuture closed = drain();
     connections.forEach(Eviction::closeAtOnce);

@@ -75,12 +75,15 @@ public final class TlsGate {
     return security.offersTls() ? new Chooser(next, security, account) : new PlainOnly(next);
   }
 
-  /** The client of a connection that has passed; null unless a certificate authenticates it. */
+  /**
+   * The client of a connection that has passed the gate; null unless a certificate authenticates
+   * it.
+   */
   public static @Nullable TlsIdentity identityOf(Channel connection) {
     return connection.attr(IDENTITY).get();
   }
 
-  /** Counts a handshake; returns the connection that has to give way to it, if any. */
+  /** Registers a handshake, and returns the connection to evict for it, if any. */
   private synchronized @Nullable Channel begin(Channel connection) {
     unfinished.add(connection);
     if (unfinished.size() <= UNFINISHED_MAX) {
@@ -98,8 +101,8 @@ public final class TlsGate {
   private void reject(ChannelHandlerContext connection, String reason) {
     end(connection.channel());
     log.rejected(connection.channel().remoteAddress(), reason);
-    // Closes from this handler towards the network, because the handlers behind it would send a
-    // farewell first.
+    // Closes from this handler towards the network, because later handlers would send a final
+    // message first.
     var _ = connection.close();
   }
 

@@ -11,9 +11,9 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
-/** Adds TLS before itself and waits until the handshake has succeeded or failed. */
+/** Inserts the TLS handler before itself and waits until the handshake has succeeded or failed. */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
-  /** etcd's time limit, on both sides of a connection. */
+  /** etcd's handshake timeout, on both sides of a connection. */
   static final long SECONDS_MAX = 10;
 
   private final TlsEngines engines;
@@ -72,7 +72,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void finish(ChannelHandlerContext context) {
-    // Before anything else: it fails if the certificate cannot be read.
+    // This comes first, because it fails if the certificate cannot be read.
     engines
         .identify(tls.engine().getSession())
         .ifPresent(context.channel().attr(TlsGate.IDENTITY)::set);

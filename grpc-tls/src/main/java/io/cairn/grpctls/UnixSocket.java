@@ -17,15 +17,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Unix sockets, on which a server can listen as on ports; by epoll where the platform has it. */
+/** Unix sockets for listeners. They use epoll where the platform has it. */
 public final class UnixSocket {
   private UnixSocket() {}
 
   /**
-   * The address to bind. Removes the file that a server has left behind which did not end by
-   * itself: binding would fail on it.
+   * Returns the address to bind. Removes a stale socket file that a killed server has left behind,
+   * because binding would fail on it.
    *
-   * @throws IOException if another server listens there, or if the file is no socket
+   * @throws IOException if another server listens there, or if the file is not a socket
    */
   static SocketAddress prepare(Path file) throws IOException {
     UnixDomainSocketAddress address = UnixDomainSocketAddress.of(file);
@@ -40,7 +40,7 @@ public final class UnixSocket {
       }
       Files.deleteIfExists(file);
     } catch (NoSuchFileException e) {
-      // The usual case: the last server has removed it.
+      // The usual case: the previous server has removed the file.
     }
     return Epoll.isAvailable() ? new DomainSocketAddress(file.toString()) : address;
   }
@@ -49,11 +49,11 @@ public final class UnixSocket {
     try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       return probe.connect(address);
     } catch (IOException e) {
-      return false; // Refused: the process that made the file has gone.
+      return false; // Refused: the process that created the file has exited.
     }
   }
 
-  /** A server socket for such an address, not bound yet. */
+  /** A new, unbound Unix server socket. */
   public static ServerChannel newListener() {
     return Epoll.isAvailable()
         ? new EpollServerDomainSocketChannel()

@@ -4,11 +4,11 @@
  * between members.
  *
  * <p>A {@code TlsGate} precedes gRPC on accepted connections and a {@code TlsDialer} on outgoing
- * ones. gRPC sees a connection only after a successful handshake. Handshakes compute on threads of
- * their own, so that event loops do not wait.
+ * ones. gRPC sees a connection only after a successful handshake. Handshakes compute on separate
+ * threads, so that event loops do not wait.
  *
- * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} is for those that are files. {@code
- * Eviction} decides which connection gives way when too many are unidentified.
+ * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} prepares Unix sockets. {@code
+ * Eviction} decides which connection is closed when too many are unidentified.
  *
  * <p>This package knows no certificates: engines come from {@link io.cairn.spi.tls.TlsEngines}.
  *
