@@ -24,7 +24,7 @@ final class Acceptor {
   private final PeerTable table;
   private final HandshakeValidator handshakeValidator;
 
-  /** The last rejection of each caller; logged when it changes, not at each attempt. */
+  /** The last rejection of each caller. It is logged when it changes, not at each attempt. */
   private final Map<String, Rejection> refused = new Refused();
 
   Acceptor(PeerEnvironment environment, PeerTable table) {
@@ -63,7 +63,8 @@ final class Acceptor {
     Inbound inbound = new Inbound(environment, peer, channel, stream, this::limitUnknownCallers);
     peer.accepted(channel, inbound, MemberIncarnation.of(handshake));
     if (known == null) {
-      // After the stream is registered, so that the peer is not removed if connecting back fails.
+      // This follows the registration of the stream, so that the peer is not removed if connecting
+      // back fails.
       peer.reach(handshake.urls());
     }
     inbound.open();

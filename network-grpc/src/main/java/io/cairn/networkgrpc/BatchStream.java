@@ -8,15 +8,15 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
-/** Sends and receives batches of frames on a stream of HTTP/2, on either of its sides. */
+/** Sends and receives batches of frames on either side of an HTTP/2 stream. */
 @OnLane("peer-network")
 final class BatchStream implements Http2Stream.Listener {
-  /** What may be on its way or unprocessed, beside a batch that is being received. */
+  /** The most data in flight or unprocessed, in addition to a batch that is being received. */
   static final int WINDOW_BYTES = 4 << 20;
 
-  /** Gets the events of a stream. */
+  /** Receives the events of a stream. */
   interface Receiver {
-    /** Whether the next batch is wanted. After a no, {@link #deliver} asks again. */
+    /** Whether the next batch is wanted. If it is not, the next {@link #deliver} asks again. */
     boolean isReading();
 
     void received(Bytes batch);
@@ -30,7 +30,7 @@ final class BatchStream implements Http2Stream.Listener {
     /** More can be sent. */
     void writable();
 
-    /** The stream has ended; the last call. */
+    /** The stream has ended. No further call follows. */
     void closed(String reason);
   }
 
@@ -50,7 +50,7 @@ final class BatchStream implements Http2Stream.Listener {
     this.batchBytesMax = batchBytesMax(options);
   }
 
-  /** The most that one stream buffers. */
+  /** The maximum number of bytes that one stream buffers. */
   static long bufferedBytesMax(PeerNetworkOptions options) {
     return batchBytesMax(options) + WINDOW_BYTES;
   }
@@ -82,14 +82,12 @@ final class BatchStream implements Http2Stream.Listener {
     }
   }
 
-  /**
-   * The received data that waits, and the room that is reserved for the rest of its first batch.
-   */
+  /** The buffered bytes, plus the memory that is reserved for the rest of the first batch. */
   long bufferedBytes() {
     return incoming.isEmpty() ? 0 : incoming.size() + Math.min(incoming.missing(), batchBytesMax);
   }
 
-  /** Drops the received data, and all that follows. */
+  /** Discards the buffered data and all data that arrives later. */
   void discard() {
     isClosed = true;
     incoming.clear();
@@ -129,7 +127,7 @@ final class BatchStream implements Http2Stream.Listener {
     receiver.closed(endReason);
   }
 
-  /** Ends the stream if the first batch cannot be accepted. */
+  /** Whether the first batch is complete. Resets the stream if that batch cannot be accepted. */
   private boolean isFirstComplete() {
     if (incoming.format() == 0 && incoming.length() <= batchBytesMax) {
       incoming.reserve();

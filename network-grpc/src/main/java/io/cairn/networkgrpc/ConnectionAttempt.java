@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a {@link Link}. It passes its events to the link, which ignores former attempts.
- * Until it is {@link #established}, it fails when its deadline passes or its host name moves.
+ * One call of a {@link Link}. It passes its events to the link, which ignores earlier attempts.
+ * Until it is {@link #established}, it fails if its deadline passes or its host's address changes.
  */
 @OnLane("peer-network")
 final class ConnectionAttempt implements OutgoingCall.Listener {
   /**
-   * How often a name is looked up while nothing answers at its address, and how long a look-up may
-   * take if an earlier one has found an address.
+   * The interval between look-ups of a host that does not respond. It is also the look-up timeout
+   * if an earlier look-up has found an address.
    */
   static final long LOOK_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -37,7 +37,7 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   private boolean isPending = true;
 
   /**
-   * Begins to connect to one of {@code addresses}, which are those of the target's host.
+   * Begins to connect to one of {@code addresses}, which belong to the target's host.
    *
    * @throws IOException if there is no address, or if the URL requires TLS and this member has no
    *     certificate
@@ -75,7 +75,7 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     return call;
   }
 
-  /** Lifts the deadline, because the member's handshake was accepted. */
+  /** Cancels the deadline, because the member's handshake was accepted. */
   void established() {
     isPending = false;
     deadline.cancel();
@@ -89,8 +89,8 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   /**
-   * TLS gets time in addition. Its duration depends on processors and name servers, not on the
-   * election timeout, and an attempt that is cut short has to repeat all of the work.
+   * TLS extends the timeout. Its duration depends on processors and name servers, not on the
+   * election timeout, and an aborted attempt has to repeat all of the work.
    */
   private long timeoutMillis() {
     return environment.options().silenceMillis()
@@ -101,7 +101,7 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     link.failed(this, "no answer to the handshake", null);
   }
 
-  /** A pod that moves leaves an address where packets vanish, and its name follows later. */
+  /** After a pod has moved, its old address drops packets, and DNS is updated only later. */
   private void lookUpLater() {
     var _ = after(LOOK_UP_NANOS, () -> environment.names().find(url, LOOK_UP_NANOS, this::compare));
   }

@@ -19,7 +19,7 @@ final class DialSchedule {
   /**
    * The destination of one attempt.
    *
-   * @param round how often all URLs have failed
+   * @param round the number of rounds in which all URLs have failed
    */
   record Target(PeerUrl url, int round) {
     /** All URLs are tried with their first address, then all with the second. */

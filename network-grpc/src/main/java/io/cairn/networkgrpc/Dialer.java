@@ -32,7 +32,7 @@ final class Dialer {
   /**
    * Begins a call of the method at {@code path}, on a new connection.
    *
-   * @param address one of the host of {@code url}
+   * @param address an address of the host of {@code url}
    * @throws IOException if the URL requires TLS and this member has no certificate
    */
   OutgoingCall call(

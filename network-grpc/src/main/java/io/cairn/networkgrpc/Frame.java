@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A unit of transfer on a stream.
  *
- * @param id the number of the request that it is or belongs to; 0 if none
+ * @param id the id of the request, in a request or its response; otherwise 0
  */
 record Frame(Kind kind, long id, Bytes payload) {
 
@@ -17,13 +17,13 @@ record Frame(Kind kind, long id, Bytes payload) {
     MESSAGE(0),
     /** A request for the responder. */
     REQUEST(1),
-    /** The answer to a request. */
+    /** The response to a request. */
     ANSWER(2),
-    /** The reason why a request was not answered, as UTF-8. */
+    /** The reason why a request failed, as UTF-8. */
     FAILURE(3),
     /** Requests a {@link #PONG}. */
     PING(4),
-    /** Shows that the other member is running and reads. */
+    /** Shows that the other member is running and reading. */
     PONG(5);
 
     private static final Kind[] ALL = values();

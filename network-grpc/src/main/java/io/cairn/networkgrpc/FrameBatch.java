@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The frames in one message of gRPC.
+ * The frames in one gRPC message.
  *
  * <p>A frame is the length of the rest (four bytes, big endian), its kind (one byte), for requests
- * and answers the number of the request (eight bytes), and the payload. When sending, each payload
- * is copied once, into the transport's buffer; when receiving, the message is one array, of which
- * the payloads are slices.
+ * and responses the request id (eight bytes), and the payload. When sending, each payload is copied
+ * once, into the transport's buffer; when receiving, the message is one array, of which the
+ * payloads are slices.
  */
 final class FrameBatch {
 
-  /** The largest batch that is collected: large enough to be efficient, and quickly sent. */
+  /** The size up to which frames are batched: large enough to be efficient, yet quick to send. */
   static final int BYTES_MAX = 256 * 1024;
 
   private FrameBatch() {}

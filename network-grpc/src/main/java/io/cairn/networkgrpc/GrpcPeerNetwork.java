@@ -34,20 +34,19 @@ import org.jspecify.annotations.Nullable;
  * The peer network of a server: gRPC over HTTP/2 on the peer URLs.
  *
  * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the addresses, while other
- * parts of the server start; callers get the response that the member is starting. {@link #ask}
- * works from the beginning, because a joining member needs it to learn its id. When the id is
- * known, the state is recovered, and receivers, responder, watcher, gate and description are
- * registered, {@link #start} accepts members and connects to those named by {@link #reach}, before
- * or later. {@link #stop} sends what can be sent at once and closes everything; the network cannot
- * be started again.
+ * parts of the server start; callers are told that the member is starting. {@link #ask} works from
+ * the beginning, because a joining member needs it to learn its id. When the id is known, the state
+ * is recovered, and receivers, responder, watcher, gate and description are registered, {@link
+ * #start} accepts members and connects to those named by {@link #reach}, before or later. {@link
+ * #stop} sends what can be sent at once and closes everything; the network cannot be started again.
  *
  * <p><b>Threads.</b> All methods may be called by any thread; callbacks and the completions of
  * returned stages run on the network's own lane and must return quickly. Only {@code bind} and
  * {@code stop} block; they must not be called on that lane.
  *
  * <p><b>Failure.</b> Stages fail with an {@link IOException} if there is no connection, the member
- * could not answer or too many requests are pending, with an {@link IllegalArgumentException} if a
- * URL cannot be used, and with a {@link java.util.concurrent.TimeoutException} if the answer did
+ * could not respond or too many requests are pending, with an {@link IllegalArgumentException} if a
+ * URL cannot be used, and with a {@link java.util.concurrent.TimeoutException} if the response did
  * not arrive in time.
  */
 @Singleton
@@ -75,7 +74,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
   private @Nullable PeerEnvironment started;
   private boolean isStopped;
 
-  /** A network that is neither bound nor started. */
+  /** Creates a network that is neither bound nor started. */
   @Inject
   public GrpcPeerNetwork(
       PeerNetworkOptions options,
@@ -96,7 +95,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     this.tls = new PeerTls(tls.orElse(TlsProvider.NONE));
   }
 
-  /** As above without TLS. */
+  /** Creates a network without TLS. */
   public GrpcPeerNetwork(
       PeerNetworkOptions options,
       Scheduler scheduler,
@@ -141,9 +140,9 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
   }
 
   /**
-   * Accepts certificates of other members only if they are for {@code name}, not for the host of
-   * the member's URL. To be called before the first connection, if the hosts come from a source
-   * that could be forged.
+   * Requires the certificates of other members to be valid for {@code name} instead of the host in
+   * the member's URL. Call this before the first connection if the hosts come from a source that
+   * could be forged.
    */
   public void expectCertificatesFor(String name) {
     tls.expect(name);
@@ -221,7 +220,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
       for (Peer peer : table.all()) {
         peer.close(null, "the member stops");
       }
-      // After the data that the links still have to write.
+      // Queued after the writes that the links still have pending.
       running.execute(() -> closed.complete(null));
     });
     closed.join();
@@ -353,7 +352,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     NameLookup lookup;
     synchronized (this) {
       if (isStopped) {
-        // Lanes stop after the network, so their tasks may still ask.
+        // Lanes stop after the network, so their tasks may still call this.
         return CompletableFuture.failedStage(new IOException("the peer network has been stopped"));
       }
       running = requireLoop();
@@ -363,7 +362,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     try {
       address = PeerUrl.parse(url);
       if (address.isSecure()) {
-        var _ = tls.outgoing(); // Read on this thread instead of the loop.
+        var _ = tls.outgoing(); // Reads the files on this thread, not on the loop.
       }
     } catch (IllegalArgumentException | IOException e) {
       return CompletableFuture.failedStage(e);

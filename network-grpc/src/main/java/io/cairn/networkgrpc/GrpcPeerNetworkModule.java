@@ -7,7 +7,7 @@ import dagger.Module;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.tls.TlsProvider;
 
-/** Offers the network over gRPC to a distribution, which provides {@link PeerNetworkOptions}. */
+/** Adds the gRPC peer network to a distribution, which must provide {@link PeerNetworkOptions}. */
 @Module
 public interface GrpcPeerNetworkModule {
   /** The only implementation. */
@@ -18,7 +18,7 @@ public interface GrpcPeerNetworkModule {
   @BindsOptionalOf
   TlsProvider tls();
 
-  /** A distribution without it rejects clients of HTTP/1.1 on the port for members. */
+  /** Without this binding, the peer port rejects HTTP/1.1 clients. */
   @BindsOptionalOf
   PeerPages pages();
 }

@@ -16,14 +16,14 @@ import java.util.List;
  * never changes; both sides then use the lower of the two newest versions. Later versions append
  * their fields, which earlier versions ignore.
  *
- * @param clusterId the cluster it belongs to
+ * @param clusterId the sender's cluster
  * @param from the sender
  * @param to the member that the sender expects to reach
- * @param incarnation the number of the sender's data directory
- * @param boot how often that has been started
+ * @param incarnation the random id of the sender's data directory
+ * @param boot how often that directory has been started
  * @param urls the sender's peer URLs
- * @param evidence evidence about its directory for the other member's gate; empty in earlier
- *     versions
+ * @param evidence evidence about the sender's directory for the other member's gate; empty in
+ *     earlier versions
  */
 record Handshake(
     long clusterId,

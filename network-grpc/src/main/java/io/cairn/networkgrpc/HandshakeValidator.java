@@ -16,7 +16,7 @@ final class HandshakeValidator {
     this.callbacks = callbacks;
   }
 
-  /** The reason to reject the sender of {@code hello}; null if it is accepted. */
+  /** The reason to reject the sender of {@code handshake}; null if it is accepted. */
   @Nullable Rejection judge(Handshake handshake) {
     if (handshake.clusterId() != self.clusterId()) {
       return new Rejection(

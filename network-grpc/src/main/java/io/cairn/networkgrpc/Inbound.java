@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream opened by an accepted member.
  *
- * <p>Batches are read only while few requests wait for their answer and the member reads the
- * responses.
+ * <p>Batches are read only while few requests await a response and the member reads the responses.
  */
 @OnLane("peer-network")
 final class Inbound implements BatchStream.Receiver {
@@ -70,7 +69,7 @@ final class Inbound implements BatchStream.Receiver {
     return isClosed;
   }
 
-  /** The memory that received data holds. */
+  /** The memory that buffered input holds. */
   long bufferedBytes() {
     return batches.bufferedBytes();
   }
@@ -124,7 +123,7 @@ final class Inbound implements BatchStream.Receiver {
           environment.callbacks().receiver(channel).received(peer.id(), frame.payload());
       case REQUEST -> respond(frame.id(), frame.payload());
       case PING -> {
-        // A caller that does not read responses gets none, so that none accumulate.
+        // A caller that does not read gets no pong, so that pongs do not accumulate.
         if (stream.isWritable()) {
           BatchStream.send(stream, List.of(Frame.PONG));
         }
@@ -210,7 +209,7 @@ final class Inbound implements BatchStream.Receiver {
   private void end(Status status, HeaderField... metadata) {
     if (!isClosed) {
       isClosed = true;
-      batches.discard(); // The trailers may have to wait for a caller that does not read.
+      batches.discard(); // Discards first: the caller may never read the trailers.
       stream.writeTrailers(
           isOpened
               ? GrpcHeaders.trailers(status, metadata)

@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream that carries the messages of one channel to one member, on a connection of its own.
+ * The stream that carries the messages of one channel to one member, on a dedicated connection.
  *
  * <table>
  * <caption>States</caption>
@@ -53,7 +53,7 @@ final class Link {
   /** The URL to connect to next, whose host is being looked up. */
   private @Nullable PeerUrl lookingUp;
 
-  /** Tells the answer to the newest look-up from earlier ones. */
+  /** Counts look-ups, so that the results of earlier ones can be ignored. */
   private int lookUps;
 
   /** Ends the pause; null in other states. */
@@ -76,7 +76,7 @@ final class Link {
     return "member " + Long.toHexString(peer.id());
   }
 
-  /** Whether the other member's handshake is awaited. */
+  /** Whether the link is waiting for the other member's handshake. */
   boolean isConnecting() {
     return state == State.CONNECTING;
   }
@@ -119,8 +119,8 @@ final class Link {
   }
 
   /**
-   * Sets the addresses of the member for the next connection. One that is up stays, because the
-   * member may begin to listen at its new address only after a restart, and all members may get new
+   * Sets the member's addresses for the next connection. An established connection stays open: the
+   * member may listen at its new address only after a restart, and all members may get new
    * addresses before the first of them restarts.
    */
   void reach(List<PeerUrl> addresses) {
@@ -141,8 +141,8 @@ final class Link {
   }
 
   /**
-   * Sets where the running member says that it listens. After a change of the member's addresses
-   * that is the former one until it restarts.
+   * Sets the addresses that the running member advertises. After a change of its peer URLs, it
+   * advertises the old ones until it restarts.
    */
   void answerAt(List<PeerUrl> addresses) {
     schedule.advertise(addresses);
@@ -326,7 +326,7 @@ final class Link {
     outbox.close();
     pauseTimer =
         environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
-    // Last, because the watcher may close this link.
+    // This comes last, because the watcher may close this link.
     peer.linkDown(channel, reason, rejection);
   }
 
@@ -336,7 +336,7 @@ final class Link {
     }
   }
 
-  /** Sends queued frames if that is possible at once, and closes the link for good. */
+  /** Sends the queued frames that can be sent at once, and closes the link permanently. */
   void close() {
     if (state == State.UP) {
       drain();

@@ -7,7 +7,7 @@ final class MalformedInput extends Exception {
 
   private final String reason;
 
-  /** Without a stack trace, which would say nothing about the sender's error. */
+  /** Has no stack trace, which would say nothing about the sender's error. */
   MalformedInput(String message) {
     super(message, null, false, false);
     this.reason = message;

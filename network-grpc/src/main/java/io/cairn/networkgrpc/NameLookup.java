@@ -16,22 +16,22 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Asks the system which addresses the hosts of other members have.
+ * Resolves the host names of other members.
  *
- * <p>While a name server does not answer, a look-up holds its thread for up to a minute. So there
- * is one look-up per host at a time, for all that ask meanwhile, and each host has a thread of its
- * own: no member waits for the name of another. Callers get the last known addresses if there are
- * no new ones in time, so a member that stays where it was is reached without a name server.
+ * <p>If a name server does not respond, a look-up blocks its thread for up to a minute. Concurrent
+ * callers therefore share one look-up per host, and each host has a separate thread, so no member
+ * waits for the name of another. If a look-up is too slow, callers get the last known addresses. A
+ * member whose address has not changed can thus be reached without a name server.
  */
 @OnLane("peer-network")
 final class NameLookup {
-  /** The most look-ups at a time, which is far more than a cluster has hosts. */
+  /** The maximum number of concurrent look-ups, far more than a cluster has hosts. */
   static final int HOSTS_MAX = 64;
 
-  /** The system's resolver; tests have others. */
+  /** Resolves a host name. Tests replace the system's resolver. */
   @FunctionalInterface
   interface Resolver {
-    /** Blocks until there is an answer, or the resolver gives up. */
+    /** Blocks until the name is resolved or the resolver gives up. */
     InetAddress[] addressesOf(String host) throws UnknownHostException;
   }
 
@@ -45,7 +45,7 @@ final class NameLookup {
   /** The callers that wait for a look-up, by host. */
   private final Map<String, List<Waiter>> running = new TreeMap<>();
 
-  /** The last known addresses of the hosts that were looked up last. */
+  /** The last known addresses of the most recently resolved hosts. */
   private final Map<String, List<InetAddress>> known =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -56,7 +56,7 @@ final class NameLookup {
         }
       };
 
-  /** Look-ups for callers on {@code loop}. */
+  /** Uses the system's resolver, for callers on {@code loop}. */
   NameLookup(Scheduler scheduler, Lane loop) {
     this(
         InetAddress::getAllByName,
@@ -66,9 +66,9 @@ final class NameLookup {
   }
 
   /**
-   * As above with another resolver.
+   * Uses the given resolver.
    *
-   * @param threads runs each task on a thread of its own
+   * @param threads runs each task on a separate thread
    */
   NameLookup(Resolver resolver, Executor threads, Scheduler scheduler, Lane loop) {
     this.resolver = resolver;
@@ -78,8 +78,8 @@ final class NameLookup {
   }
 
   /**
-   * Passes the addresses of a URL to {@code found}, within {@code timeoutNanos}: at once if its
-   * host is one, otherwise after a look-up. There are none if the name has never had any.
+   * Passes the addresses of a URL to {@code found} within {@code timeoutNanos}: at once if the host
+   * is an IP address, otherwise after a look-up. The list is empty if the name has never resolved.
    */
   void find(PeerUrl url, long timeoutNanos, Consumer<List<InetSocketAddress>> found) {
     InetSocketAddress literal = url.literal();
@@ -140,7 +140,7 @@ final class NameLookup {
     }
     List<Waiter> waiters = running.remove(host);
     if (waiters != null) {
-      // A copy, because a caller may ask again at once.
+      // The list is copied, because a caller may start another look-up at once.
       for (Waiter waiter : List.copyOf(waiters)) {
         waiter.timeout.cancel();
         waiter.found.accept(lastKnown(host));

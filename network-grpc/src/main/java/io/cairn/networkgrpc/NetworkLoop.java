@@ -49,7 +49,7 @@ final class NetworkLoop implements Lane {
     this.connections = new DefaultChannelGroup(loop);
   }
 
-  /** For Netty, which needs a group. */
+  /** The loop as a group, which Netty's bootstraps require. */
   EventLoopGroup group() {
     return group;
   }
@@ -70,8 +70,8 @@ final class NetworkLoop implements Lane {
   }
 
   /**
-   * Closes all connections in order, and waits until the other sides have closed theirs, but for a
-   * second at most. Must not be called on the loop.
+   * Closes all connections gracefully, and waits up to a second until the other sides have closed
+   * theirs. Must not be called on the loop.
    */
   void drain() {
     var _ = connections.close().awaitUninterruptibly(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
@@ -103,12 +103,12 @@ final class NetworkLoop implements Lane {
     }
   }
 
-  /** Ends the process because of an error that Netty would only log. */
+  /** Exits the process because of an error that Netty would only log. */
   Error fail(Error failure) {
     return exit.fail("a task on lane '" + name() + "' failed", failure);
   }
 
-  /** Ends the loop, and waits for that unless called on the loop. */
+  /** Stops the loop, and waits until it has stopped unless called on the loop. */
   void stop() {
     var end = group.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
     if (!loop.inEventLoop()) {

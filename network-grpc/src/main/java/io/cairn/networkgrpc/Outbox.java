@@ -8,13 +8,13 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The send queue of one link, bounded by number and bytes.
+ * The send queue of one link, bounded by message count and bytes.
  *
  * <p>The first message wakes the loop; further ones are only added, so that messages added together
  * need one wake-up and are sent as one batch. Messages beyond the bound are dropped, which is
  * reported once until the queue is empty again.
  *
- * <p><b>Threads.</b> Any may {@link #add}; the other methods are called by the loop alone.
+ * <p><b>Threads.</b> Any thread may {@link #add}; the other methods are called by the loop alone.
  */
 @ThreadSafe
 final class Outbox {
@@ -46,7 +46,7 @@ final class Outbox {
     this.bytesMax = bytesMax;
   }
 
-  /** Queues {@code frame}, if there is room. */
+  /** Queues {@code frame} unless the queue is full or closed. */
   synchronized Outcome add(Frame frame) {
     int size = FrameBatch.sizeOf(frame);
     boolean fits = frames.size() < countMax && (bytes + size <= bytesMax || frames.isEmpty());
@@ -64,8 +64,8 @@ final class Outbox {
   }
 
   /**
-   * Removes the oldest frames, up to about {@code batchBytes} but at least one; if there is none,
-   * the next frame wakes the loop again.
+   * Removes the oldest frames, up to about {@code batchBytes} but at least one. If the queue is
+   * empty, the next frame that is added wakes the loop again.
    */
   synchronized List<Frame> take(int batchBytes) {
     List<Frame> taken = new ArrayList<>(Math.min(frames.size(), 16));
@@ -86,7 +86,7 @@ final class Outbox {
     return taken;
   }
 
-  /** Whether nothing waits. */
+  /** Whether the queue is empty. */
   synchronized boolean isEmpty() {
     return frames.isEmpty();
   }

@@ -16,20 +16,20 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A call of another member, on a connection of its own that ends with it. */
+/** A call to another member, on a dedicated connection that closes when the call ends. */
 @OnLane("peer-network")
 final class OutgoingCall {
-  /** Gets the events of a call, never before {@link Dialer#call} has returned. */
+  /** Receives the events of a call, never before {@link Dialer#call} has returned. */
   interface Listener {
     /** The headers of the response have arrived. */
     void greeted(List<HeaderField> headers);
 
     void received(Bytes batch);
 
-    /** More can be sent; for the first time when the connection has been made. */
+    /** More can be sent. First called when the connection is established. */
     void writable();
 
-    /** The call has ended, and not by {@link #close}. */
+    /** The call has ended for a reason other than {@link #close}. */
     void ended(String reason, @Nullable Rejection rejection);
   }
 
@@ -77,32 +77,32 @@ final class OutgoingCall {
     return stream != null && stream.isWritable();
   }
 
-  /** Sends a batch, once the call has been writable. */
+  /** Sends a batch. The call must have been writable before. */
   void send(List<Frame> frames) {
     BatchStream.send(Objects.requireNonNull(stream), frames);
   }
 
-  /** Says that no batch follows. */
+  /** Half-closes the stream: no further batch follows. */
   void finish() {
     if (stream != null) {
       stream.writeEnd();
     }
   }
 
-  /** Ends the call behind what can be sent at once. */
+  /** Ends the call after the data that can be sent at once. */
   void close() {
     Channel open = connection;
     connection = null;
     isClosed = true;
     if (open != null) {
-      // Not within one of the connection's own callbacks.
+      // Deferred, so that the connection is not closed within one of its own callbacks.
       loop.execute(() -> {
         var _ = open.close();
       });
     }
   }
 
-  /** Ends the call and tells the listener why, unless it has ended. */
+  /** Ends the call and tells the listener why, unless it has already ended. */
   void end(String reason, @Nullable Rejection rejection) {
     if (!isClosed) {
       close();

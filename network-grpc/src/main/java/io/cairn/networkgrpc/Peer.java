@@ -117,7 +117,7 @@ final class Peer {
     }
   }
 
-  /** The member is about to connect and names {@code urls} as its own. */
+  /** Records the URLs that the member advertises while it connects. */
   void answerAt(List<String> urls) {
     List<PeerUrl> usable = usable(urls);
     for (Link link : links.values()) {
@@ -219,9 +219,9 @@ final class Peer {
   }
 
   /**
-   * Removes a disconnected caller that is not a known member, unless a handshake with it is in
-   * progress: a member with a lost directory is known only to others, which close its connection
-   * and give the reason when this member connects back.
+   * Removes a disconnected caller that is not a known member, unless this member is still
+   * connecting back to it. If this member has lost its data directory, only the others know it.
+   * They close their connection, and give the reason when this member connects back.
    */
   private void forgetIfUnheard() {
     if (inbounds.isEmpty() && !isAccepting && !link(Channel.CONSENSUS).isConnecting()) {
@@ -244,7 +244,7 @@ final class Peer {
     }
   }
 
-  /** Messages cannot be sent on {@code channel}, any more or after another attempt. */
+  /** The link for {@code channel} has broken, or an attempt to connect it has failed. */
   void linkDown(Channel channel, String reason, @Nullable Rejection why) {
     if (channel == Channel.KERNEL) {
       pendingRequests.failAll(
@@ -305,7 +305,9 @@ final class Peer {
     }
   }
 
-  /** Closes all links and streams; the streams with the rejection {@code why}, if there is one. */
+  /**
+   * Closes all links and streams. The streams end with the rejection {@code why}, if there is one.
+   */
   void close(@Nullable Rejection why, String reason) {
     for (Link link : links.values()) {
       link.close();

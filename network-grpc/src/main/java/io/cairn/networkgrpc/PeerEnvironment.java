@@ -10,7 +10,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 
 /**
- * Shared by all peers of a started network.
+ * The dependencies that all peers of a started network share.
  *
  * @param rng for jitter; used on the loop alone
  */

@@ -6,7 +6,7 @@ package io.cairn.networkgrpc;
  *
  * @param clusterId the cluster it belongs to
  * @param memberId its own id
- * @param incarnation the number of its directory
+ * @param incarnation the random id of its data directory
  * @param boot how often that directory has been started
  */
 public record PeerIdentity(long clusterId, long memberId, long incarnation, long boot) {}

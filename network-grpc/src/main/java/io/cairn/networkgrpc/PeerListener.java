@@ -27,13 +27,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses on which other members connect. Until there is an acceptor, callers get the
- * response that the member is starting.
+ * The addresses on which other members connect. Until there is an acceptor, callers are told that
+ * the member is starting.
  */
 final class PeerListener {
   private static final int BACKLOG = 128;
 
-  /** How often a connection is looked at, and closed if it has no stream of a member. */
+  /** The interval of the check that closes connections without an accepted stream. */
   private static final long IDLE_SECONDS = 30;
 
   private final NetworkLoop loop;
@@ -126,7 +126,7 @@ final class PeerListener {
   private final class Calls implements Endpoint.Server {
     private final Channel connection;
 
-    /** Without the port, which changes from call to call. */
+    /** The remote address without the port, which changes with each connection. */
     private final String address;
 
     /** The accepted streams that may still be open. */
@@ -175,7 +175,7 @@ final class PeerListener {
         streams.removeIf(Inbound::isClosed);
         present.accept(channel, stream, headers, address).ifPresent(streams::add);
       } else if (PeerMethods.DESCRIBE.equals(path)) {
-        // Without reading the request, which is always the same.
+        // The request is not read, because it is always the same.
         stream.writeHeaders(GrpcHeaders.RESPONSE);
         BatchStream.send(stream, List.of(Frame.message(callbacks.description.get())));
         stream.writeTrailers(GrpcHeaders.SUCCESS);

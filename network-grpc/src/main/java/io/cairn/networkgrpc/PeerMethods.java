@@ -15,8 +15,8 @@ final class PeerMethods {
   static final String DESCRIBE = "/cairn.Peer/Describe";
 
   /**
-   * A member needs one stream per connection. The pings are a fallback for idle connections: links
-   * send their own, and earlier.
+   * A member needs one stream per connection. The HTTP/2 pings are a fallback for idle connections;
+   * links send their own pings sooner.
    */
   static final Http2Options HTTP2 =
       new Http2Options(8, BatchStream.WINDOW_BYTES, 5_000, 10_000, 5_000);
@@ -49,7 +49,7 @@ final class PeerMethods {
         HELLO, Base64.getEncoder().withoutPadding().encodeToString(handshake.encode()));
   }
 
-  /** The handshake in {@code headers}; {@code ifAbsent} is the complaint if there is none. */
+  /** The handshake in {@code headers}; {@code ifAbsent} is the error message if there is none. */
   static Handshake handshakeIn(List<HeaderField> headers, String ifAbsent) throws MalformedInput {
     String text = HeaderField.find(headers, HELLO);
     if (text == null) {

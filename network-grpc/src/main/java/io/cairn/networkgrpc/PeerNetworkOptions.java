@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * The options of the peer network, which do not depend on the member's id.
  *
  * @param advertisedUrls the peer URLs of this member, sent to members that do not know them yet
- * @param localAddress the address that outgoing connections are bound to; null for the machine's
- *     choice
+ * @param localAddress the address that outgoing connections are bound to; null to let the system
+ *     choose
  * @param messageBytesMax the largest message to send or to accept, at least 1 KiB
- * @param queueBytesMax how many bytes may wait for one channel of one member, beside a single
- *     message that is larger
+ * @param queueBytesMax how many bytes may wait for one channel of one member, unless a single
+ *     message is larger
  * @param queueMessagesMax how many messages may wait for one channel of one member
- * @param silenceMillis after how long without a response the connection to a member is closed
- * @param connectionsMax how many connections others may have to this member, at least one
+ * @param silenceMillis the time without a response after which the connection to a member is closed
+ * @param connectionsMax the maximum number of incoming connections, at least one
  */
 public record PeerNetworkOptions(
     List<String> advertisedUrls,
@@ -32,7 +32,7 @@ public record PeerNetworkOptions(
   private static final long QUEUE_BYTES_MIN = 16 * 1024 * 1024;
   private static final int ELECTIONS_OF_SILENCE = 2;
 
-  /** Three for each member of the largest sensible cluster, and again while they reconnect. */
+  /** Three per member of the largest practical cluster, with as many again for reconnects. */
   private static final int CONNECTIONS_MAX = 256;
 
   /** Enough to establish a connection on a busy machine and over a slow network. */
@@ -52,7 +52,7 @@ public record PeerNetworkOptions(
     }
   }
 
-  /** As above with the standard bound for connections. */
+  /** Options with the default connection limit. */
   public PeerNetworkOptions(
       List<String> advertisedUrls,
       @Nullable InetAddress localAddress,
@@ -71,8 +71,8 @@ public record PeerNetworkOptions(
   }
 
   /**
-   * The standard: queues for a few of the largest messages, and a silence of two election timeouts,
-   * but at least a second.
+   * The default options: queues for a few of the largest messages, and a silence timeout of two
+   * election timeouts, but at least a second.
    */
   public static PeerNetworkOptions standard(
       List<String> advertisedUrls, int messageBytesMax, int electionMillis) {
@@ -86,8 +86,8 @@ public record PeerNetworkOptions(
   }
 
   /**
-   * These options, with messages of up to {@code bytes} permitted as well. The bounds of the queues
-   * stay: each takes a single message that is larger.
+   * These options with the message limit raised to at least {@code bytes}. The queue limits stay
+   * unchanged, because an empty queue accepts one larger message.
    */
   public PeerNetworkOptions withMessagesUpTo(int bytes) {
     return new PeerNetworkOptions(
@@ -112,7 +112,7 @@ public record PeerNetworkOptions(
         connectionsMax);
   }
 
-  /** These options with another bound for the connections of others. */
+  /** These options with another limit on incoming connections. */
   public PeerNetworkOptions withConnectionsMax(int max) {
     return new PeerNetworkOptions(
         advertisedUrls,

@@ -6,16 +6,16 @@ import io.cairn.spi.store.StoreService;
 import io.netty.channel.ChannelHandler;
 import java.util.List;
 
-/** What scripts and installers that speak HTTP/1.1 find on the port for members. */
+/** The HTTP/1.1 endpoints that the peer port serves to scripts and installers. */
 @ThreadSafe
 public interface PeerPages {
-  /** Describes {@code store} from now on. */
+  /** Serves information about {@code store} from now on. */
   void open(StoreService store);
 
   /**
    * The handlers of a new connection, for the end of its pipeline. They must not block.
    *
-   * @return none as long as there is no store
+   * @return no handlers before {@link #open} is called
    */
   List<ChannelHandler> handlers();
 }

@@ -28,25 +28,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the connections to the peer port, and passes those that speak HTTP/2 to gRPC. Clients of
- * HTTP/1.1 get {@link PeerPages}; other connections are closed and logged.
+ * Bounds the connections to the peer port, and passes those that speak HTTP/2 to gRPC. HTTP/1.1
+ * clients get {@link PeerPages}; other connections are closed and logged.
  *
- * <p><b>Bound.</b> The port needs no login. A connection is a stranger's from the moment it is
- * accepted, including its TLS handshake, except while it carries the stream of a member in the
- * member list. When there are too many connections, a stranger's is {@link Eviction evicted}. So
- * strangers can neither keep a member out nor disconnect one.
+ * <p><b>Bound.</b> The port needs no login. A connection counts as a stranger unless it carries the
+ * stream of a member in the member list. That includes the time of its TLS handshake. When there
+ * are too many connections, a stranger is {@link Eviction evicted}. So strangers can neither keep a
+ * member out nor disconnect one.
  */
 @OnLane("peer-network")
 final class PeerPort {
-  /** With what a connection of HTTP/2 begins (RFC 9113, 3.4). */
+  /** The HTTP/2 connection preface (RFC 9113, 3.4). */
   private static final byte[] HTTP2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
   private static final long PREFACE_SECONDS_MAX = 5;
 
-  /** Each may hold half a megabyte of unread responses. Members are strangers only briefly. */
+  /**
+   * Each stranger may hold half a megabyte of unread responses. Members are strangers only briefly.
+   */
   static final int STRANGERS_MAX = 64;
 
-  /** What all clients of HTTP/1.1 may hold together. Their pages are small. */
+  /** The memory limit of all HTTP/1.1 clients together. Their responses are small. */
   private static final long PAGES_BYTES_MAX = 4 << 20;
 
   private final int connectionsMax;
@@ -60,7 +62,7 @@ final class PeerPort {
   /**
    * Guards all addresses of the member together.
    *
-   * @param pages for clients of HTTP/1.1; null if they are rejected
+   * @param pages for HTTP/1.1 clients; null if they are rejected
    */
   PeerPort(int connectionsMax, @Nullable PeerPages pages, EventLog log) {
     this.pages = pages;
@@ -89,7 +91,10 @@ final class PeerPort {
     }
   }
 
-  /** A handler for one connection, which that of {@code grpc} replaces if it speaks HTTP/2. */
+  /**
+   * A handler for one connection. The handler from {@code grpc} replaces it if the client speaks
+   * HTTP/2.
+   */
   ChannelHandler before(Supplier<ChannelHandler> grpc) {
     return new Guard(grpc);
   }
@@ -100,7 +105,7 @@ final class PeerPort {
   }
 
   /**
-   * Waits for the first bytes, which distinguish members from clients of HTTP/1.1. The server must
+   * Waits for the first bytes, which distinguish members from HTTP/1.1 clients. The server must
    * send nothing before them, but gRPC would send its settings at once.
    */
   private final class Guard extends ChannelInboundHandlerAdapter {
@@ -156,7 +161,7 @@ final class PeerPort {
       }
     }
 
-    /** Serves pages to a possible client of HTTP/1.1, whose methods are words in capitals. */
+    /** Serves the HTTP endpoints if the input may be HTTP/1.1, whose methods are in upper case. */
     private void takeOther(ChannelHandlerContext context) {
       byte begin = first.getByte(first.readerIndex());
       List<ChannelHandler> handlers =

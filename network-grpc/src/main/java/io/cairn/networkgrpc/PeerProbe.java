@@ -34,12 +34,12 @@ final class PeerProbe implements OutgoingCall.Listener {
     this.timeout = network.scheduler.after(timeoutNanos, network.loop, this::expired);
   }
 
-  /** What a request needs of the network. */
+  /** The parts of the network that a probe needs. */
   record Network(Dialer dialer, Scheduler scheduler, NetworkLoop loop) {}
 
   /**
-   * Sends the request to the addresses of {@code url}, one after the other, until one answers; each
-   * has its share of the time. Completes {@code answer} on the loop.
+   * Tries the addresses of {@code url} in turn until one responds. Each gets an equal share of the
+   * timeout. Completes {@code answer} on the loop.
    */
   static void begin(
       Network network,

@@ -52,8 +52,8 @@ final class PeerTable {
   }
 
   /**
-   * Returns the member that has connected, and adds it if it is unknown. If there are too many
-   * unknown ones then, the oldest is disconnected. To be called on the loop.
+   * Returns the member that has connected, and adds it if it is unknown. If there are then too many
+   * unknown members, the oldest is disconnected. Must be called on the loop.
    */
   Peer meet(long id, PeerEnvironment environment) {
     Peer met;
@@ -83,7 +83,7 @@ final class PeerTable {
     return List.copyOf(unknown.values());
   }
 
-  /** Removes the member for good; the caller closes it. */
+  /** Removes the member permanently; the caller closes it. */
   synchronized @Nullable Peer forget(long id) {
     forgotten.add(id);
     unknown.remove(id);

@@ -37,12 +37,14 @@ final class PeerTls {
     return new TlsGate("peer", provider.open(Role.PEER_LISTENER), log);
   }
 
-  /** Demands that certificates of other members are for {@code name}, whatever their hosts. */
+  /**
+   * Requires the certificates of other members to be valid for {@code name}, whatever their hosts.
+   */
   void expect(String name) {
     expectedName = name;
   }
 
-  /** The name that the certificate of the member at {@code url} has to be for. */
+  /** The name for which the certificate of the member at {@code url} must be valid. */
   String nameOf(PeerUrl url) {
     String expected = expectedName;
     return expected == null ? url.host() : expected;

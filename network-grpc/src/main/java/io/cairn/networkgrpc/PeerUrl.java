@@ -22,8 +22,8 @@ record PeerUrl(boolean isSecure, String host, int port) {
   private static final int PORT_MAX = 65535;
 
   /**
-   * What {@link URI} takes for no host, such as {@code etcd_1:2380}: containers and pods may have
-   * names with underscores, and the system's resolver knows them.
+   * Matches hosts that {@link URI} does not recognize, such as {@code etcd_1:2380}. The names of
+   * containers and pods may contain underscores, and the system's resolver accepts them.
    */
   private static final Pattern NAME_AND_PORT = Pattern.compile("([\\w.-]+):([0-9]{1,5})");
 
@@ -65,7 +65,7 @@ record PeerUrl(boolean isSecure, String host, int port) {
     return (isSecure ? "https://" : "http://") + name + ":" + port;
   }
 
-  /** The address, if the host is one; null if it is a name that has to be looked up. */
+  /** The address, if the host is an IP literal; null if it is a name that has to be resolved. */
   @Nullable InetSocketAddress literal() {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
     if (address == null) {

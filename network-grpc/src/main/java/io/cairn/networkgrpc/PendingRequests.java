@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
-/** The requests to one member that have no answer yet. */
+/** The requests to one member that await a response. */
 @OnLane("peer-network")
 final class PendingRequests {
   private static final int WAITING_MAX = 1024;
@@ -27,7 +27,9 @@ final class PendingRequests {
     this.environment = environment;
   }
 
-  /** Sends a request by {@code link}, unless too many wait or the link does not accept it. */
+  /**
+   * Sends a request on {@code link}, unless too many are pending or the link does not accept it.
+   */
   void ask(Link link, Bytes request, long timeoutNanos, CompletableFuture<Bytes> answer) {
     if (waiting.size() >= WAITING_MAX) {
       answer.completeExceptionally(
@@ -48,16 +50,16 @@ final class PendingRequests {
     }
   }
 
-  /** An answer has come. */
+  /** Completes a request with its response. */
   void answered(long id, Bytes answer) {
     Waiting done = waiting.remove(id);
-    if (done != null) { // otherwise it has arrived too late
+    if (done != null) { // Otherwise the response has arrived too late.
       done.timeout.cancel();
       done.answer.complete(answer);
     }
   }
 
-  /** The member could not answer, or the connection failed. */
+  /** Fails a request, because the member could not respond or the connection failed. */
   void failed(long id, String reason) {
     Waiting done = waiting.remove(id);
     if (done != null) {

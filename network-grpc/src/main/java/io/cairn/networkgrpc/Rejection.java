@@ -22,7 +22,7 @@ record Rejection(Refusal refusal, String text) {
     return Status.FAILED_PRECONDITION.withDescription(text);
   }
 
-  /** The trailer beside that status. */
+  /** The trailer that accompanies that status. */
   HeaderField trailer() {
     return new HeaderField(KIND, refusal.name());
   }
@@ -39,8 +39,8 @@ record Rejection(Refusal refusal, String text) {
         return new Rejection(refusal, text);
       }
     }
-    // A later version may have more reasons, which this one can only show. They must not count as
-    // UNWELCOME, after which a member gives up its data directory for good.
+    // A later version may have more reasons, which this version can only report. They must not
+    // count as UNWELCOME, after which a member abandons its data directory permanently.
     return new Rejection(Refusal.UNINTELLIGIBLE, kind + ": " + text);
   }
 }

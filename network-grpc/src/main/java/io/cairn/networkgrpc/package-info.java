@@ -2,17 +2,16 @@
 /**
  * Messages between members over gRPC: the peer network of a server.
  *
- * <p>Every member opens streams of its own to every other member, one per channel and each on a
- * connection of its own, so that a snapshot never delays a heartbeat. Messages go from the member
- * that opened a stream to the one that accepted it; only answers to requests and pings come back on
- * it.
+ * <p>Every member opens one stream per channel to every other member, each on a separate
+ * connection, so that a snapshot never delays a heartbeat. Messages go from the member that opened
+ * a stream to the one that accepted it; only responses to requests and pings come back on it.
  *
  * <ul>
  *   <li>The opener's headers and the acceptor's headers carry a {@code Handshake}: version of the
  *       protocol, cluster, both members, incarnation and boot. {@code HandshakeValidator} checks it
  *       on both sides, and rejects it with a reason.
- *   <li>After that, each message of gRPC is a {@code FrameBatch}: frames that were queued together
- *       are sent together.
+ *   <li>After that, each gRPC message is a {@code FrameBatch}: frames that were queued together are
+ *       sent together.
  *   <li>A {@code Link} is one outgoing stream with its bounded {@code Outbox}, and reconnects by
  *       itself; an {@code Inbound} is one accepted stream, which requests more only after the
  *       previous batch has been processed.

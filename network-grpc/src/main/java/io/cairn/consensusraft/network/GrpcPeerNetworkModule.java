@@ -4,8 +4,8 @@ package io.cairn.consensusraft.network;
 import dagger.Module;
 
 /**
- * The former name of {@link io.cairn.networkgrpc.GrpcPeerNetworkModule}, for distributions that
- * list it. New ones list that module.
+ * The former name of {@link io.cairn.networkgrpc.GrpcPeerNetworkModule}, kept for existing
+ * distributions. New distributions list that module.
  *
  * <p>Not annotated as deprecated: a distribution whose compiler refuses warnings must still build.
  */
