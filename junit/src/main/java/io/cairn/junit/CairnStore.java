@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives tests of JUnit a real store, each test one of its own.
+ * Gives each JUnit test its own real store.
  *
  * <pre>{@code
  * @CairnStore
@@ -25,26 +25,26 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <table>
- *   <caption>Where it stands</caption>
+ *   <caption>Where the annotation can be placed</caption>
  *   <tr><th>on</th><th>gives</th></tr>
- *   <tr><td>a test class</td><td>a store to the parameters of its test methods and of the methods
- *       around them, also in nested classes, which may have an annotation of their own</td></tr>
- *   <tr><td>a field</td><td>a store to the field and to the parameters of the class; to all tests of
- *       the class together if the field is static</td></tr>
+ *   <tr><td>a test class</td><td>a store to the parameters of its test methods and lifecycle
+ *       methods, also in nested classes, which may have their own annotation</td></tr>
+ *   <tr><td>a field</td><td>a store to the field and to the parameters of the class; all
+ *       tests of the class share it if the field is static</td></tr>
  *   <tr><td>a parameter</td><td>one more store, to this parameter alone</td></tr>
  * </table>
  *
  * <table>
- *   <caption>What fields and parameters may be</caption>
+ *   <caption>Supported types of fields and parameters</caption>
  *   <tr><th>type</th><th>is</th></tr>
  *   <tr><td>{@link TestStore}</td><td>the store, with its time and its faults</td></tr>
  *   <tr><td>{@link java.net.URI}</td><td>its endpoint, for any client</td></tr>
  *   <tr><td>{@link io.cairn.spi.store.StoreService}</td><td>its Java API</td></tr>
- *   <tr><td>{@code io.etcd.jetcd.Client}</td><td>a client of jetcd, if that is on the class path;
- *       it is closed after the test, or after the class if that has asked for it</td></tr>
+ *   <tr><td>{@code io.etcd.jetcd.Client}</td><td>a jetcd client, if jetcd is on the class path;
+ *       it is closed after the test, or after the class if the class requested it</td></tr>
  * </table>
  *
- * <p>A test that fails prints what its store saw. Tests may run in parallel.
+ * <p>A failed test prints the recent requests of its store. Tests may run in parallel.
  */
 @Documented
 @Inherited
@@ -55,9 +55,9 @@ public @interface CairnStore {
   /** How many members the store has: one, three or five. */
   int members() default 1;
 
-  /** Whether all tests of the class, and of its nested classes, have one store together. */
+  /** Whether all tests of the class, and of its nested classes, share one store. */
   boolean shared() default false;
 
-  /** Whether leases also expire as real time passes, and not by {@link TestStore#advance} alone. */
+  /** Whether leases also expire as real time passes, not only through {@link TestStore#advance}. */
   boolean realTime() default false;
 }

@@ -29,8 +29,8 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
  * Starts stores when a test first asks for them, and closes them after the test or class.
  *
  * <p>It uses only what JUnit 5 and JUnit 6 have in common, and nothing that either has marked as
- * deprecated. JUnit makes one object for a class, whose tests may run in parallel: all state is in
- * JUnit's contexts.
+ * deprecated. JUnit creates one instance per test class, whose tests may run in parallel, so all
+ * state is kept in JUnit's contexts.
  */
 final class CairnStoreExtension
     implements AfterAllCallback,
@@ -43,19 +43,19 @@ final class CairnStoreExtension
   private static final Namespace NAMESPACE = Namespace.create(CairnStoreExtension.class);
 
   /**
-   * Where an annotation asks for a store.
+   * An annotation that requests a store.
    *
-   * @param element what is annotated
-   * @param owner the class in which it stands
-   * @param isShared whether all tests of that class have it together
+   * @param element the annotated class, field or parameter
+   * @param owner the class that contains the annotation
+   * @param isShared whether all tests of that class share the store
    */
   private record Request(
       AnnotatedElement element, Class<?> owner, CairnStore wanted, boolean isShared) {}
 
-  /** A client of a store, to be closed before it. */
+  /** A client that must be closed before its store. */
   private record Connected(TestStore store, AutoCloseable client) {}
 
-  /** What belongs to one test or class: the stores by what asked for them, and its clients. */
+  /** The stores of one test or class, by the element that requested them, and their clients. */
   private static final class Stores {
     private final Map<AnnotatedElement, TestStore> started = new LinkedHashMap<>();
     private final List<Connected> clients = new ArrayList<>();
@@ -83,7 +83,7 @@ final class CairnStoreExtension
   public void beforeAll(ExtensionContext context) {
     Class<?> type = context.getRequiredTestClass();
     inject(context, fields(type, true), null);
-    // With an instance for the whole class, its @BeforeAll methods may use the fields of it.
+    // With a per-class test instance, @BeforeAll methods may use instance fields.
     context
         .getTestInstance()
         .ifPresent(instance ->
@@ -100,7 +100,7 @@ final class CairnStoreExtension
     }
   }
 
-  /** Fills the fields of an instance, or static ones. */
+  /** Sets the fields of {@code instance}, or static fields if it is null. */
   private static void inject(
       ExtensionContext context, List<Field> fields, @Nullable Object instance) {
     for (Field field : fields) {
@@ -111,7 +111,7 @@ final class CairnStoreExtension
       Request request = requestOf(field);
       try {
         field.setAccessible(true);
-        // An instance for the whole class keeps what it got at the beginning.
+        // A per-class test instance keeps the shared value that it got first.
         if (instance == null || !request.isShared() || field.get(instance) == null) {
           field.set(instance, give(context, request, field.getType()));
         }
@@ -121,7 +121,7 @@ final class CairnStoreExtension
     }
   }
 
-  /** What a field or parameter gets; its client, if it is one, lives as long as the context. */
+  /** The value for a field or parameter. A client is closed when the context ends. */
   private static Object give(ExtensionContext context, Request request, Class<?> type) {
     TestStore store = require(context, request);
     Object given = StoreInjection.of(store, type);
@@ -174,7 +174,10 @@ final class CairnStoreExtension
     return give(context, request, parameter.getParameter().getType());
   }
 
-  /** What asks for the store of a class: its annotation, its one field, or the class around it. */
+  /**
+   * Finds the annotation for the store of a class: on the class, on its only annotated field, or in
+   * an enclosing class.
+   */
   private static Optional<Request> findRequest(Class<?> testClass) {
     for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
       Class<?> owner = type;
@@ -207,7 +210,7 @@ final class CairnStoreExtension
     return storesOf(holder).require(request.element(), request.wanted());
   }
 
-  /** The context of a class, which is this one or around it. */
+  /** The context of the class {@code owner}: {@code context} itself or one of its ancestors. */
   private static ExtensionContext contextOf(ExtensionContext context, Class<?> owner) {
     ExtensionContext found = context;
     for (ExtensionContext each = context;
@@ -224,7 +227,7 @@ final class CairnStoreExtension
   }
 
   private static Stores storesOf(ExtensionContext context) {
-    // Contexts also find what those around them hold, hence the id.
+    // A look-up also searches the parent contexts, so the key is this context's unique id.
     String key = context.getUniqueId();
     ExtensionContext.Store kept = context.getStore(NAMESPACE);
     synchronized (CairnStoreExtension.class) {
@@ -294,7 +297,7 @@ final class CairnStoreExtension
     throw withSeen(context, failure);
   }
 
-  /** Adds what the stores of the test saw, those that it shares with others included. */
+  /** Attaches the journals of the test's stores, including shared ones, to {@code failure}. */
   private static Throwable withSeen(ExtensionContext context, Throwable failure) {
     List<TestStore> stores = new ArrayList<>();
     for (ExtensionContext each = context;

@@ -4,7 +4,10 @@ package io.cairn.junit;
 import io.etcd.jetcd.Client;
 import java.net.URI;
 
-/** Connects clients of jetcd. The only class that needs it, and loaded only when it is there. */
+/**
+ * Creates jetcd clients. Only this class depends on jetcd, and it is loaded only if jetcd is
+ * present.
+ */
 final class JetcdClients {
   private JetcdClients() {}
 

@@ -10,22 +10,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * What a store saw: requests with their answers, faults and warnings. The last {@link #LINES_MAX}
- * are kept, and equal ones behind each other count as one.
+ * Records a store's requests, responses, faults and warnings. The last {@link #LINES_MAX} lines are
+ * kept, and consecutive equal lines count as one.
  */
 @ThreadSafe
 final class Journal {
   /** How many lines are kept. */
   static final int LINES_MAX = 100;
 
-  /** How long a line may be; the rest is left out. */
+  /** The maximum length of a line; longer lines are truncated. */
   static final int LINE_LENGTH_MAX = 240;
 
   private static final String UNANSWERED = "no answer yet";
 
   private final long beganNanos = System.nanoTime();
 
-  // Guarded by this, as is what is in them.
+  // Guarded by this, as are the fields of the lines.
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
   private long forgotten;
 
@@ -42,12 +42,12 @@ final class Journal {
     }
   }
 
-  /** Adds something that happened. */
+  /** Records an event. */
   void note(String what) {
     var _ = add(what, "");
   }
 
-  /** Adds a request, and what becomes of it. */
+  /** Records a request, and its outcome when it completes. */
   <R> CompletionStage<R> request(
       String what, CompletionStage<R> answer, Function<? super R, String> text) {
     Line line = add(what, UNANSWERED);
@@ -73,7 +73,7 @@ final class Journal {
     fold(line);
   }
 
-  /** Lets the line before stand for this one if they are equal, and this is the last. */
+  /** Merges {@code line} into the previous line if they are equal and {@code line} is the last. */
   private void fold(Line line) {
     if (lines.size() < 2 || lines.peekLast() != line) {
       return;
@@ -94,7 +94,7 @@ final class Journal {
         : line.substring(0, LINE_LENGTH_MAX) + " ... (" + line.length() + " characters)";
   }
 
-  /** The lines, oldest first, each with the seconds since the store began. */
+  /** The lines, oldest first, each with the seconds since the store started. */
   synchronized List<String> lines() {
     List<String> text = new ArrayList<>();
     if (forgotten > 0) {

@@ -6,7 +6,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** The log of a member, whose warnings the journal keeps. */
+/** A member's log, which writes warnings and errors to the journal. */
 @ThreadSafe
 final class JournalLog implements EventLog {
   private final Journal journal;

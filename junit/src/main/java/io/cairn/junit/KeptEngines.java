@@ -25,14 +25,14 @@ import java.util.TreeMap;
 final class KeptEngines {
   private final Disk disk;
 
-  // Guarded by this: by the folder that each stands for.
+  // Guarded by this. The engines by the directory that each represents.
   private final Map<String, StorageEngine> engines = new TreeMap<>();
 
   KeptEngines(Disk disk) {
     this.disk = disk;
   }
 
-  /** The engine in a folder. A file stands for all that an engine would have there. */
+  /** Opens the engine in a directory. One marker file represents the engine's files. */
   synchronized StorageEngine open(String folder) {
     String file = folder + "/ENGINE";
     try {
@@ -50,7 +50,7 @@ final class KeptEngines {
     return new Opened(engine);
   }
 
-  /** One use of an engine, whose end leaves the content. */
+  /** A handle to an engine. Closing it keeps the engine's content. */
   private record Opened(StorageEngine engine) implements StorageEngine {
     @Override
     public StorageView view() {
@@ -79,11 +79,11 @@ final class KeptEngines {
 
     @Override
     public void close() {
-      // The next start finds the content.
+      // The content is kept for the next start.
     }
   }
 
-  /** The engine ignores all but the tables. */
+  /** The memory engine ignores all options except the tables. */
   private static final StorageOptions OPTIONS =
       new StorageOptions(Path.of(""), Tables.ALL, 0, Path.of(""));
 }

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between the members of a store, within the JVM. All that run are connected with each
+ * The in-process network between the members of a store. All running members are connected to each
  * other, unless the test has {@linkplain #separate separated} them.
  */
 @ThreadSafe
@@ -34,7 +34,7 @@ final class LocalNetwork {
   private final Map<Long, Endpoint> endpoints = new TreeMap<>();
   private Set<Long> separated = Set.of();
 
-  /** Cuts the connections between these members and the others; replaces an earlier separation. */
+  /** Cuts the connections between these members and the others; replaces an earlier partition. */
   synchronized void separate(Set<Long> members) {
     separated = Set.copyOf(members);
     for (Endpoint one : endpoints.values()) {
@@ -47,7 +47,7 @@ final class LocalNetwork {
     connectAll();
   }
 
-  /** Whether messages pass between two members that run. */
+  /** Whether messages can pass between two running members. */
   synchronized boolean passes(long one, long other) {
     return separated.contains(one) == separated.contains(other);
   }
@@ -100,12 +100,12 @@ final class LocalNetwork {
     }
   }
 
-  /** An end that is not open yet, for one run of a member. */
+  /** Creates an endpoint for one run of a member. It is not open yet. */
   Endpoint endpoint(long member, long incarnation, long boot, Scheduler scheduler) {
     return new Endpoint(member, incarnation, boot, scheduler);
   }
 
-  /** The end of one run of a member. */
+  /** The network endpoint of one run of a member. */
   final class Endpoint implements PeerNetwork {
     private final long self;
     private final long incarnation;
@@ -130,7 +130,7 @@ final class LocalNetwork {
       this.lane = scheduler.lane("network");
     }
 
-    /** Connects it with all others. */
+    /** Connects this member to all others. */
     void open() {
       synchronized (LocalNetwork.this) {
         endpoints.put(self, this);
@@ -138,7 +138,7 @@ final class LocalNetwork {
       }
     }
 
-    /** Disconnects it, as the end of a process does. */
+    /** Disconnects this member, as if its process had exited. */
     void close() {
       synchronized (LocalNetwork.this) {
         if (endpoints.remove(self, this)) {
@@ -166,7 +166,7 @@ final class LocalNetwork {
       }
     }
 
-    /** Notifies the member of an event of its connections, if it observes them. */
+    /** Passes a connection event to the member's watcher, if it has one. */
     private void report(Consumer<Watcher> event) {
       Watcher observer = watcher;
       if (observer != null) {
@@ -223,7 +223,7 @@ final class LocalNetwork {
 
     @Override
     public void reach(long member, List<String> urls) {
-      // All that run are connected.
+      // All running members are always connected.
     }
 
     @Override
@@ -272,7 +272,7 @@ final class LocalNetwork {
 
     @Override
     public void describe(Supplier<Bytes> description) {
-      // Only members that join ask for it, and none joins a store of a test.
+      // Only joining members request the description, and no member joins a test store.
     }
 
     @Override

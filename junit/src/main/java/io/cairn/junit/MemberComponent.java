@@ -18,7 +18,7 @@ import io.cairn.spi.metrics.MetricRegistry;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 
-/** The plugins of a member, as in a server: the same API, the same users and roles. */
+/** The plugins of a member. The API and access control are the same as in a server. */
 @Singleton
 @Component(modules = {GrpcTransportModule.class, HttpApiModule.class, RbacModule.class})
 interface MemberComponent {
@@ -26,13 +26,13 @@ interface MemberComponent {
 
   Authenticator authenticator();
 
-  /** Opens no port until it is asked for and started. */
+  /** The transport, which opens no port until it is requested and started. */
   Provider<GrpcTransport> transport();
 
-  /** Makes the component for one run of a member. */
+  /** Creates the component for one run of a member. */
   @Component.Factory
   interface Factory {
-    /** All by the member's own clock and lanes. */
+    /** Creates a component that uses the member's own clock and lanes. */
     MemberComponent create(
         @BindsInstance Scheduler scheduler,
         @BindsInstance TimeSource time,

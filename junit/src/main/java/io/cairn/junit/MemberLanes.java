@@ -29,15 +29,15 @@ final class MemberLanes implements AutoCloseable {
   /** One party for each lane that is running tasks, and one for the member. */
   private final Phaser busy = new Phaser(1);
 
-  // Written once by close(), read by all that hand in or run tasks.
+  // Set by close() or a failed task; read by all threads that submit or run tasks.
   private volatile boolean closed;
 
-  /** Lanes whose failed tasks end the member through {@code exit}. */
+  /** Creates lanes on which a failed task stops the member through {@code exit}. */
   MemberLanes(ProcessExit exit) {
     this.exit = exit;
   }
 
-  /** Makes lanes and timers by that clock. */
+  /** A scheduler that creates these lanes, and whose timers use {@code clock}. */
   Scheduler by(TestClock clock) {
     return new Scheduler() {
       @Override
@@ -54,7 +54,7 @@ final class MemberLanes implements AutoCloseable {
     };
   }
 
-  /** Returns when the lanes of that name have done what they had to do. */
+  /** Waits until the lanes of that name have run the tasks submitted so far. */
   void await(String name) {
     List<QueueLane> found = lanes.stream().filter(lane -> lane.name.equals(name)).toList();
     CountDownLatch done = new CountDownLatch(found.size());
@@ -62,21 +62,22 @@ final class MemberLanes implements AutoCloseable {
     awaitUnlessClosed(done);
   }
 
-  /** A lane whose task has failed runs nothing more, and neither do the others then. */
+  /** Waits for {@code done}, or until a task fails, because no lane runs tasks after that. */
   private void awaitUnlessClosed(CountDownLatch done) {
     try {
       while (!closed && !done.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-        // Look again whether a lane has ended the member.
+        // Check again whether a failed task has stopped the member.
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Lets each lane finish what it has been given, and returns when nothing runs any more. */
+  /** Lets each lane finish its submitted tasks, and returns when no task is running. */
   @Override
   public void close() {
-    // An interrupted thread waits too: what the lanes use is released as soon as this returns.
+    // An interrupted thread waits too, because the resources of the lanes are released as soon as
+    // this returns.
     boolean interrupted = Thread.interrupted();
     try {
       end();
@@ -106,8 +107,8 @@ final class MemberLanes implements AutoCloseable {
   private final class QueueLane implements Lane {
     private final String name;
     private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
-    // Tasks that were submitted and have not ended; the thread that raises it from 0 starts the
-    // lane's thread.
+    // The number of submitted tasks that have not finished. The thread that raises it from 0 starts
+    // the lane's thread.
     private final AtomicInteger unfinished = new AtomicInteger();
 
     private QueueLane(String name) {
@@ -149,7 +150,7 @@ final class MemberLanes implements AutoCloseable {
     private void runTask(Runnable task) {
       try {
         task.run();
-      } catch (Throwable failure) { // The top of a lane: nothing may pass.
+      } catch (Throwable failure) { // The outermost call of the lane handles every failure.
         closed = true;
         throw exit.fail("a task on lane '" + name + "' failed", failure);
       }

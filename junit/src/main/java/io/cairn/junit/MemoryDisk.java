@@ -15,14 +15,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files on the heap. Pages that were never written, or with zeros only, take no memory: a log makes
- * its files in full length before it uses them. Syncs take as long as the test wants.
+ * Files on the heap. Pages that are unwritten or all zeros take no memory, because the WAL
+ * preallocates its segments. The test controls how long a sync takes.
  */
 @ThreadSafe
 final class MemoryDisk implements Disk {
   private static final int PAGE_BYTES = 16 << 10;
 
-  /** How soon a slow sync notices that the disk is quick again. */
+  /** How often a slow sync checks whether the disk is fast again. */
   private static final long LOOK_NANOS = 5_000_000;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE_BYTES).asReadOnlyBuffer();
@@ -35,12 +35,12 @@ final class MemoryDisk implements Disk {
   private volatile long syncNanos;
   private volatile boolean hurries;
 
-  /** Each sync takes so long, also one that has begun. */
+  /** Sets the duration of each sync, including those in progress. */
   void slowDown(long nanos) {
     syncNanos = nanos;
   }
 
-  /** Whether syncs return at once for now, since the member ends and would wait for them. */
+  /** Sets whether syncs return at once, so that a stopping member does not wait for them. */
   void hurry(boolean ends) {
     hurries = ends;
   }
@@ -132,7 +132,7 @@ final class MemoryDisk implements Disk {
     }
   }
 
-  /** What a file holds; null stands for a page of zeros. */
+  /** The content of a file; a null page represents zeros. */
   private static final class Content {
     private final List<byte @Nullable []> pages = new ArrayList<>();
     private long size;

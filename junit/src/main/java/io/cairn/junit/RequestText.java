@@ -133,7 +133,7 @@ final class RequestText {
     };
   }
 
-  /** A message of a watch; empty for those without information for the reader. */
+  /** Describes a watch message; empty for messages that are of no interest to the reader. */
   static String ofMessage(WatchMessage message) {
     return switch (message) {
       case WatchMessage.Created _, WatchMessage.Progress _ -> "";

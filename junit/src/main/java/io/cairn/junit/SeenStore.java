@@ -39,8 +39,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that notes what it is asked and answers, and whose watches can be cut off. What is behind
- * it may change from one request to the next.
+ * A store wrapper that records requests and responses, and whose watches can be cut off. The
+ * underlying store may change between requests.
  */
 @ThreadSafe
 final class SeenStore implements StoreService {
@@ -52,9 +52,9 @@ final class SeenStore implements StoreService {
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
   /**
-   * Notes in {@code journal} what is asked.
+   * Records requests in {@code journal}.
    *
-   * @param leasesBegan set when a lease begins or is renewed
+   * @param leasesBegan set when a lease is granted or renewed
    */
   SeenStore(Supplier<? extends StoreService> current, Journal journal, AtomicBoolean leasesBegan) {
     this.current = current;
@@ -62,7 +62,7 @@ final class SeenStore implements StoreService {
     this.leasesBegan = leasesBegan;
   }
 
-  /** Ends the watches that are open, as the loss of their connection does. */
+  /** Ends the open watches, as if their connection had been lost. */
   void cutWatches() {
     streams.forEach(Stream::cut);
   }
@@ -213,11 +213,11 @@ final class SeenStore implements StoreService {
     }
   }
 
-  /** One stream; its methods are called by one thread at a time, but for {@link #cut}. */
+  /** One watch stream. Except for {@link #cut}, its methods are called by one thread at a time. */
   private final class Stream implements WatchStream {
     private final Runnable wake;
     private final WatchStream stream;
-    // Written by the test's thread, read by the stream's own.
+    // Written by the test's thread, read by the stream's thread.
     private volatile boolean isCut;
 
     private Stream(Caller caller, Runnable wake) {

@@ -18,7 +18,7 @@ final class StoreInjection {
         || type.getName().equals(JETCD_CLIENT);
   }
 
-  /** The part of {@code store} that a field or parameter of {@code type} wants. */
+  /** The value that {@code store} provides for a field or parameter of {@code type}. */
   static Object of(TestStore store, Class<?> type) {
     if (type == TestStore.class) {
       return store;

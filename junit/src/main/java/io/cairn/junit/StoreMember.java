@@ -44,14 +44,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a test's store: the server's own kernel, consensus and transport. Its files and its
- * port stay while it is stopped.
+ * One member of a test's store: the server's own kernel, consensus and transport. It keeps its
+ * files and its port while it is stopped.
  *
  * <p><b>Threads.</b> It is started and stopped under its lock; everything else may be called by any
  * thread.
  */
 final class StoreMember {
-  /** As in etcd without options, so that leases have the same least time to live. */
+  /** etcd's default, so that leases have the same minimum TTL. */
   static final int ELECTION_MILLIS = 1000;
 
   static final int HEARTBEAT_MILLIS = 100;
@@ -75,14 +75,14 @@ final class StoreMember {
       new KernelOptions.Flush(10_000, 2 << 20, FLUSH_MILLIS, 32 << 20, 8 << 20);
   private static final GrpcSettings GRPC = new GrpcSettings(1, 16 << 20, 16 << 20, 10_000);
 
-  /** With the cheapest hashes, since no password here is worth protecting. */
+  /** Uses the lowest bcrypt cost, because test passwords need no protection. */
   private static final LoginOptions LOGINS =
       new LoginOptions(
           new LoginOptions.TokenKind.Simple(),
           LoginOptions.DEFAULT.idleNanos(),
           LoginOptions.COST_MIN);
 
-  /** What the members of a store share. */
+  /** The environment that the members of a store share. */
   record World(
       TestClock time,
       TimeSource leaseTime,
@@ -150,7 +150,7 @@ final class StoreMember {
     return disk;
   }
 
-  /** Why the member ended by itself; null if it did not. */
+  /** The failure that stopped the member; null if there was none. */
   @Nullable Throwable failure() {
     return failure;
   }
@@ -159,12 +159,12 @@ final class StoreMember {
     return running != null;
   }
 
-  /** The store as this member serves it, over all its runs, with a record of what was asked. */
+  /** The store as this member serves it across restarts. Requests are recorded in the journal. */
   StoreService service() {
     return service;
   }
 
-  /** The store itself, refused while the member is stopped. */
+  /** The kernel; throws {@link StoreException} while the member is stopped. */
   Kernel kernel() {
     Running now = running;
     if (now == null) {
@@ -192,7 +192,7 @@ final class StoreMember {
     return now == null ? CompletableFuture.completedStage(null) : now.announced();
   }
 
-  /** Returns when a lane of the member has done what it had to do. */
+  /** Waits until a lane of the member has run the tasks submitted so far. */
   void await(String lane) {
     Running now = running;
     if (now != null) {
@@ -200,7 +200,7 @@ final class StoreMember {
     }
   }
 
-  /** Starts it with what it kept; clients find it at the same address. */
+  /** Starts the member with its stored data, at the same client address as before. */
   synchronized void start() {
     if (running != null) {
       return;
@@ -278,7 +278,7 @@ final class StoreMember {
     throw new MemberEnded();
   }
 
-  /** Ends what a task was doing when its member ended. */
+  /** Unwinds the task that was running when its member failed. */
   private static final class MemberEnded extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -287,7 +287,9 @@ final class StoreMember {
     }
   }
 
-  /** Ends it like a process: connections break at once, and what it had stored stays. */
+  /**
+   * Stops the member as if its process had exited: connections break at once, stored data stays.
+   */
   synchronized void stop() {
     Running now = running;
     if (now == null) {
@@ -308,7 +310,7 @@ final class StoreMember {
     }
   }
 
-  /** Ends it for good. */
+  /** Stops the member permanently and releases its port. */
   synchronized void close() {
     try {
       stop();
@@ -317,7 +319,7 @@ final class StoreMember {
     }
   }
 
-  /** Where clients reach this member, whose port is opened when that is first asked for. */
+  /** The member's client address. The first call opens the port. */
   synchronized InetSocketAddress address() {
     InetSocketAddress known = address;
     if (known == null) {
@@ -354,8 +356,8 @@ final class StoreMember {
   }
 
   /**
-   * Keeps the port, so that no other store or program of the machine gets it until the member is
-   * back. Clients are refused, since nothing listens.
+   * Reserves the port, so that no other store or program takes it before the member restarts.
+   * Connections are refused, because the socket does not listen.
    */
   private void reservePort() {
     Socket socket = new Socket();

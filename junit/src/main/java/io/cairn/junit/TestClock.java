@@ -15,26 +15,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock that runs with the machine's, and that the test can move forward. Timers that become due
- * by that run at once, in order.
+ * A clock that follows real time, and that the test can also advance. Timers that become due when
+ * it is advanced run at once, in order.
  */
 @ThreadSafe
 final class TestClock implements TimeSource, AutoCloseable {
-  /** Wakes the clocks of all stores of this JVM; it only hands tasks to lanes. */
+  /** Fires the timers of all clocks in this JVM; it only submits tasks to lanes. */
   private static final ScheduledThreadPoolExecutor ALARMS = newAlarms();
 
-  // All guarded by this, but for one: written under the lock, read by any thread.
+  // All mutable fields are guarded by this; advancedNanos is also read without the lock.
   private final TreeSet<Timer> timers =
       new TreeSet<>(
           Comparator.comparingLong(Timer::dueIn).thenComparingLong(timer -> timer.number));
   private volatile long advancedNanos;
 
-  /** A whole millisecond, so that leases end to the nanosecond by a clock that stands still. */
+  /** A whole millisecond, so that leases expire exactly on time with a frozen clock. */
   private final long originNanos = Math.floorDiv(System.nanoTime(), 1_000_000L) * 1_000_000L;
 
   private long numbers;
 
-  /** When the next alarm is, by the machine's clock since the origin; none if it is the maximum. */
+  /** The real time of the next alarm, relative to the origin; the maximum if there is no alarm. */
   private long alarmIn = Long.MAX_VALUE;
 
   private @Nullable Future<?> alarm;
@@ -58,7 +58,7 @@ final class TestClock implements TimeSource, AutoCloseable {
     return System.currentTimeMillis() + advancedNanos / 1_000_000;
   }
 
-  /** Only what the test has moved it by: a clock that stands still in between. */
+  /** A frozen view of this clock, which moves only when the test advances it. */
   TimeSource standing() {
     return new TimeSource() {
       @Override
@@ -73,7 +73,7 @@ final class TestClock implements TimeSource, AutoCloseable {
     };
   }
 
-  /** Hands {@code task} to {@code lane} when so much time has passed, or was passed over. */
+  /** Submits {@code task} to {@code lane} when the delay has passed, in real or advanced time. */
   Cancellable after(long delayNanos, Lane lane, Runnable task) {
     synchronized (this) {
       Timer timer = new Timer(nanos() + Math.max(0, delayNanos), numbers++, lane, task);
@@ -85,7 +85,7 @@ final class TestClock implements TimeSource, AutoCloseable {
     }
   }
 
-  /** Moves the clock forward; what becomes due is on its lanes when this returns. */
+  /** Advances the clock. Tasks that become due have been submitted to their lanes on return. */
   void advance(long nanos) {
     synchronized (this) {
       advancedNanos += nanos;
@@ -106,7 +106,7 @@ final class TestClock implements TimeSource, AutoCloseable {
     due.forEach(timer -> timer.lane.execute(timer));
   }
 
-  /** Called with the lock. */
+  /** Schedules the alarm for the first timer. The caller holds the lock. */
   private void setAlarm() {
     if (timers.isEmpty()) {
       return;
@@ -122,7 +122,7 @@ final class TestClock implements TimeSource, AutoCloseable {
     }
   }
 
-  /** Forgets all timers. */
+  /** Cancels all timers. */
   @Override
   public synchronized void close() {
     closed = true;
@@ -147,7 +147,7 @@ final class TestClock implements TimeSource, AutoCloseable {
       this.task = task;
     }
 
-    /** Since the clock was made, so that times can be compared. */
+    /** The due time relative to the clock's origin, so that times can be compared. */
     private long dueIn() {
       return dueNanos - originNanos;
     }

@@ -38,39 +38,37 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that belongs to a test. It is the server itself, with everything in memory: nothing of it
- * is left when it is closed.
+ * A store for one test. It runs the real server code entirely in memory, and leaves nothing behind
+ * when it is closed.
  *
  * <ul>
- *   <li><b>Reach it</b> by {@link #endpoint} with any client of etcd, by {@link #service} through
- *       Java, or by {@link #put} and {@link #get} to arrange and to check.
- *   <li><b>Move time</b> with {@link #advance}. Leases expire by that alone, unless {@link
+ *   <li><b>Reach it</b> by {@link #endpoint} with any etcd client, by {@link #service} through
+ *       Java, or by {@link #put} and {@link #get} to set up and check data.
+ *   <li><b>Move time</b> with {@link #advance}. Only that makes leases expire, unless {@link
  *       CairnStore#realTime} is set.
- *   <li><b>Disturb it</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
+ *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
  *       #slowDisk} and {@link #cutWatches}, each of which returns when the store serves again if it
- *       can; {@link #heal} takes everything back.
- *   <li><b>See</b> what it was asked and answered with {@link #seen}.
+ *       can; {@link #heal} undoes all faults.
+ *   <li><b>See</b> its requests and responses with {@link #seen}.
  * </ul>
  *
- * <p>Members have the numbers from 1 on. <b>Threads.</b> Any.
+ * <p>Members are numbered from 1. <b>Threads.</b> Any.
  */
 @ThreadSafe
 public final class TestStore implements AutoCloseable {
-  /**
-   * How long to wait, in real time, for what takes milliseconds on a machine with nothing to do.
-   */
+  /** The real-time timeout for steps that take milliseconds on an idle machine. */
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long TICK_NANOS = StoreMember.HEARTBEAT_MILLIS * NANOS_PER_MILLI;
 
-  /** Expired leases are looked for at least so often. */
+  /** The leader checks for expired leases at least this often. */
   private static final long LEASE_PASS_NANOS = 500_000_000L;
 
   private static final long PAUSE_NANOS_MIN = 200_000;
   private static final long PAUSE_NANOS_MAX = 50_000_000;
 
-  /** The id of no lease. */
+  /** An id that no lease has. */
   private static final long NO_LEASE = Long.MIN_VALUE;
 
   private final Journal journal = new Journal();
@@ -79,13 +77,13 @@ public final class TestStore implements AutoCloseable {
   private final TestClock raftTime = new TestClock();
   private final LocalNetwork network = new LocalNetwork();
 
-  /** Whether a lease has begun or was renewed since the clock of leases was last moved. */
+  /** Whether a lease was granted or renewed since the lease clock was last advanced. */
   private final AtomicBoolean leasesBegan = new AtomicBoolean();
 
   private final List<StoreMember> members;
   private final SeenStore service = new SeenStore(this::serving, journal, leasesBegan);
 
-  // Guarded by this: closed in the opposite order.
+  // Guarded by this. The clients are closed in reverse order of creation.
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();
 
   private TestStore(int count, boolean leasesFollowTime) {
@@ -130,7 +128,7 @@ public final class TestStore implements AutoCloseable {
     awaitServing(members);
   }
 
-  /** Waits for a leader, and until these serve, unless the test has cut them off. */
+  /** Waits for a leader, and then until the given members serve, unless they are partitioned. */
   private void awaitServing(List<StoreMember> started) {
     if (hasMajority()) {
       awaitLeader();
@@ -141,31 +139,31 @@ public final class TestStore implements AutoCloseable {
     }
   }
 
-  /** Where clients of etcd's API reach the store, such as {@code http://127.0.0.1:37163}. */
+  /** The URL for etcd clients, such as {@code http://127.0.0.1:37163}. */
   public URI endpoint() {
     return endpoint(1);
   }
 
-  /** The same for one member. */
+  /** The client URL of one member. */
   public URI endpoint(int member) {
     InetSocketAddress address = member(member).address();
     return URI.create("http://127.0.0.1:" + address.getPort());
   }
 
-  /** Those of all members. */
+  /** The client URLs of all members. */
   public List<URI> endpoints() {
     return members.stream().map(member -> endpoint(member.number())).toList();
   }
 
   /**
-   * The store through Java, with no network between; the leader answers, if there is one. {@link
-   * Caller#LOCAL} may do everything.
+   * The store's Java API, which bypasses the network. The leader serves the calls, if there is one.
+   * {@link Caller#LOCAL} has all permissions.
    */
   public StoreService service() {
     return service;
   }
 
-  /** The same, as one member answers. */
+  /** The Java API of one member. */
   public StoreService service(int member) {
     return member(member).service();
   }
@@ -205,28 +203,28 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Lets so much time pass for the store. When this returns, the leases that have expired by that
-   * are gone, and so are their keys. The members stay connected and keep their leader.
+   * Advances the store's time. When this returns, the leases that have expired as a result are
+   * gone, and so are their keys. The members stay connected and keep their leader.
    *
-   * <p>Clients renew leases by the machine's clock, so none does meanwhile: a lease ends as if its
-   * client had stopped.
+   * <p>Clients renew leases in real time, so no lease is renewed meanwhile: a lease expires as if
+   * its client had stopped.
    */
   public void advance(Duration duration) {
     if (duration.isNegative()) {
       throw new IllegalArgumentException("time does not go back by '" + duration + "'");
     }
     journal.note("time moves on by " + duration.toString().substring(2).toLowerCase(Locale.ROOT));
-    // The store gives each lease up to a millisecond more, so that none ends early by a real clock.
+    // The store adds up to a millisecond to each lease, so that none expires early in real time.
     boolean isRounded = leasesBegan.getAndSet(false);
     leaseTime.advance(duration.toNanos() + (isRounded ? NANOS_PER_MILLI : 0));
     time.advance(duration.toNanos());
     StoreMember leader = findLeader();
     while (leader != null && expireLeases(leader)) {
-      // Only so many are ended in one pass.
+      // One pass revokes only a limited number of leases.
     }
   }
 
-  /** Lets the leader end what is due; returns whether there was anything. */
+  /** Makes the leader revoke expired leases; returns whether there were any. */
   private boolean expireLeases(StoreMember leader) {
     Set<Long> before = leases(leader);
     time.advance(LEASE_PASS_NANOS);
@@ -235,7 +233,7 @@ public final class TestStore implements AutoCloseable {
     do {
       left = after.size();
       leader.await("lease");
-      // Comes behind the ends of leases that were proposed until now, and changes nothing.
+      // A barrier: this revocation changes nothing, and is applied after those proposed so far.
       var _ = await(leader.kernel().lease().revoke(Caller.LOCAL, NO_LEASE).handle((_, _) -> true));
       after = leases(leader);
     } while (after.size() < left);
@@ -249,15 +247,15 @@ public final class TestStore implements AutoCloseable {
     return new TreeSet<>(await(leader.kernel().lease().list(Caller.LOCAL)).ids());
   }
 
-  /** The number of the member that leads; 0 if none does. */
+  /** The number of the leader; 0 if there is none. */
   public int leader() {
     StoreMember leader = findLeader();
     return leader == null ? 0 : leader.number();
   }
 
   /**
-   * Ends all members and starts them again with what they had stored. Connections break, and
-   * clients connect again at the same endpoints.
+   * Stops all members and starts them again with their stored data. Connections break, and clients
+   * reconnect at the same endpoints.
    */
   public void restart() {
     journal.note("all members restart");
@@ -266,7 +264,7 @@ public final class TestStore implements AutoCloseable {
     awaitServing(members);
   }
 
-  /** The same for one member, while the others go on. */
+  /** Restarts one member while the others keep running. */
   public void restart(int member) {
     StoreMember restarted = member(member);
     journal.note(StoreMember.name(member) + " restarts");
@@ -276,11 +274,11 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Ends the leader like a process that is killed, and returns when another member leads. It comes
-   * back with {@link #heal}.
+   * Stops the leader as if its process had been killed, and returns when another member leads.
+   * {@link #heal} starts it again.
    *
    * @return the number of the former leader
-   * @throws IllegalStateException if the others would be no majority
+   * @throws IllegalStateException if the others would not form a majority
    */
   public int loseLeader() {
     StoreMember leader = findLeader();
@@ -310,7 +308,7 @@ public final class TestStore implements AutoCloseable {
     }
   }
 
-  /** From now on the disks of all members take so long for each sync. */
+  /** Makes each sync on the disks of all members take this long. */
   public void slowDisk(Duration sync) {
     journal.note("each sync takes " + sync.toMillis() + " ms");
     members.forEach(member -> member.disk().slowDown(sync.toNanos()));
@@ -323,7 +321,7 @@ public final class TestStore implements AutoCloseable {
     members.forEach(StoreMember::cutWatches);
   }
 
-  /** Takes all faults back: members run, reach each other, and have quick disks. */
+  /** Undoes all faults: all members run, reach each other, and have fast disks. */
   public void heal() {
     journal.note("all faults are taken back");
     members.forEach(member -> member.disk().slowDown(0));
@@ -332,19 +330,19 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * The last requests with their answers, faults and warnings, oldest first. A failed test prints
+   * The most recent requests, responses, faults and warnings, oldest first. A failed test prints
    * them.
    */
   public List<String> seen() {
     return journal.lines();
   }
 
-  /** Closes {@code client} before the store, on whose connections it would wait. */
+  /** Registers {@code client} to be closed first; after the store, closing it would block. */
   synchronized void closeFirst(AutoCloseable client) {
     clients.push(client);
   }
 
-  /** How many clients it will close. */
+  /** The number of registered clients. */
   synchronized int clients() {
     return clients.size();
   }
@@ -367,7 +365,7 @@ public final class TestStore implements AutoCloseable {
   /**
    * Stops everything.
    *
-   * @throws IllegalStateException if a member had ended by itself, with the reason
+   * @throws IllegalStateException if a member has failed, with the reason
    */
   @Override
   public void close() {
@@ -402,7 +400,7 @@ public final class TestStore implements AutoCloseable {
     return members.get(number - 1);
   }
 
-  /** What answers calls from Java. */
+  /** The member that serves calls of the Java API. */
   private StoreService serving() {
     StoreMember leader = findLeader();
     return leader != null
@@ -426,14 +424,14 @@ public final class TestStore implements AutoCloseable {
     return side(member).size() >= quorum();
   }
 
-  /** The members that run and that {@code member} reaches, itself among them. */
+  /** The running members that {@code member} can reach, including itself. */
   private List<StoreMember> side(StoreMember member) {
     return members.stream()
         .filter(other -> other.isRunning() && network.passes(member.id(), other.id()))
         .toList();
   }
 
-  /** The member that a majority follows, once all that it reaches do. */
+  /** The leader of a majority, once all members that it can reach follow it; otherwise null. */
   private @Nullable StoreMember findLeader() {
     for (StoreMember member : members) {
       Leadership own = member.leadership();
@@ -453,11 +451,11 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Lets the members' own time pass quickly until one leads, so that no test waits for election
-   * timeouts. The pauses grow, since messages need time, too.
+   * Fast-forwards the Raft clock until there is a leader, so that no test waits for election
+   * timeouts. The pauses between ticks grow, because messages take real time.
    */
   private void awaitLeader() {
-    leasesBegan.set(true); // A new leader counts their time anew.
+    leasesBegan.set(true); // A new leader restarts the TTL of every lease.
     long until = System.nanoTime() + PATIENCE_NANOS;
     for (long pause = PAUSE_NANOS_MIN; findLeader() == null; pause += pause / 8) {
       if (System.nanoTime() - until > 0) {

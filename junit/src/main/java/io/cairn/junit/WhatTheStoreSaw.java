@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
-/** Carries what a store saw into the report of the test that failed with it. */
+/** Carries a store's journal into the report of a failed test. */
 final class WhatTheStoreSaw extends Throwable {
   private static final long serialVersionUID = 1L;
 
