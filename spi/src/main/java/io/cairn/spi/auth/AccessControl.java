@@ -25,10 +25,10 @@ public interface AccessControl {
   /** Whether users and roles can be managed at all. */
   boolean isManageable();
 
-  /** Reads the state back at start. */
+  /** Loads the stored state at startup. */
   void load(StorageView view);
 
-  /** Applies one command, adding what must be stored to {@code batch} (A1, A2). */
+  /** Applies one command, and adds the mutations that must be stored to {@code batch} (A1, A2). */
   AuthResult apply(long index, AuthRequest command, List<Mutation> batch);
 
   /** The heap memory of the applied users and roles. The member keeps that much free for them. */

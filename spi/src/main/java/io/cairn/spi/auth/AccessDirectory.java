@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable state of access control that shows its users and roles. The view of every {@link
- * AccessControl} that can be managed is one (A3).
+ * An immutable state of access control that shows its users and roles. The view of every manageable
+ * {@link AccessControl} implements this interface (A3).
  */
 @ThreadSafe
 public interface AccessDirectory extends AccessView {

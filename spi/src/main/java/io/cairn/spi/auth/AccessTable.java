@@ -11,8 +11,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * How users and roles are stored (A6). Values are those of etcd's database, so that backups can be
- * exchanged.
+ * How users and roles are stored (A6). The values have the format of etcd's database, so that
+ * backups can be exchanged.
  *
  * <table>
  *   <caption>The rows</caption>
@@ -38,7 +38,7 @@ public final class AccessTable {
 
   private static final int NAME_BYTES_MAX = 200;
 
-  /** The content of a row. */
+  /** The kinds of rows. */
   public enum Kind {
     /** One of the two rows with settings. */
     SETTING,
@@ -50,7 +50,7 @@ public final class AccessTable {
 
   private AccessTable() {}
 
-  /** The content of the row under {@code key}. */
+  /** The kind of the row with {@code key}. */
   public static Kind kindOf(Bytes key) {
     if (key.equals(ENABLED) || key.equals(REVISION)) {
       return Kind.SETTING;

@@ -13,6 +13,6 @@ import java.util.concurrent.CompletionStage;
  */
 @ThreadSafe
 public interface Authenticator {
-  /** The identity behind the caller's token or certificate. */
+  /** The identity that the caller's token or certificate proves. */
   CompletionStage<Identity> identify(Caller caller, AccessView view);
 }

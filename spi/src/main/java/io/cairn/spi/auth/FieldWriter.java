@@ -21,12 +21,12 @@ final class FieldWriter {
     return this;
   }
 
-  /** Writes bytes, unless there are none. */
+  /** Writes bytes, unless they are empty. */
   FieldWriter bytes(int field, Bytes value) {
     return value.isEmpty() ? this : message(field, value);
   }
 
-  /** Writes a message, or an element of a list, also if it is empty. */
+  /** Writes a message or a list element, even if it is empty. */
   FieldWriter message(int field, Bytes value) {
     varint((long) field << 3 | DELIMITED);
     varint(value.length());

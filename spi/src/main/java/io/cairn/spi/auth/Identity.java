@@ -7,10 +7,10 @@ import java.util.List;
  * The identity of an authenticated or anonymous caller.
  *
  * @param user the user's name, empty for an anonymous caller
- * @param revision the revision of the access-control state that the credential was made with, 0 if
+ * @param revision the revision of the access-control state that the credential was issued at, 0 if
  *     none
- * @param roles names of roles that the credential itself grants, beside those of the user;
- *     ascending, each once
+ * @param roles names of roles that the credential itself grants, in addition to the user's roles;
+ *     ascending, without duplicates
  */
 public record Identity(String user, long revision, List<String> roles) {
   /** A caller without credentials. */

@@ -10,19 +10,19 @@ import java.util.concurrent.CompletionStage;
  * An authenticator for users with passwords. Access control that can be managed needs one (A7-A9).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never; hashing runs on a lane of the authenticator.
- * <b>Failure.</b> Stages fail with {@link io.cairn.spi.store.StoreException}, in particular if too
- * much waits to be hashed.
+ * <b>Failure.</b> Stages fail with {@link io.cairn.spi.store.StoreException}, in particular if the
+ * hashing queue is full.
  */
 @ThreadSafe
 public interface LoginAuthenticator extends Authenticator {
-  /** The longest password: bcrypt does not look at more. */
+  /** The maximum password length; bcrypt ignores further bytes. */
   int PASSWORD_BYTES_MAX = 72;
 
   /** The result of a successful login. */
   sealed interface Login {
-    /** A token that is complete. */
+    /** A token that is complete without replication. */
     record Token(String token) implements Login {
-      /** Leaves out the token. */
+      /** Omits the token. */
       @Override
       public String toString() {
         return "Token[]";
@@ -31,13 +31,13 @@ public interface LoginAuthenticator extends Authenticator {
 
     /**
      * A token that every member has to know. Once {@code command} has been applied, the token is
-     * {@code secret} and what applying it has returned.
+     * {@code secret} followed by the result of the command.
      *
      * @param secret known to the client only; {@code command} holds a fingerprint of it (A8)
-     * @param command what is replicated; its password is the fingerprint
+     * @param command the command to replicate; its password is the fingerprint
      */
     record Command(String secret, AuthRequest.Authenticate command) implements Login {
-      /** Leaves out the secret. */
+      /** Omits the secret. */
       @Override
       public String toString() {
         return "Command[" + command + "]";

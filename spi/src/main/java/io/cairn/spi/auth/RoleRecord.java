@@ -50,7 +50,7 @@ public record RoleRecord(String name, List<Permission> permissions) {
   }
 
   /**
-   * Reads what {@link #encodePermission} has written.
+   * Decodes the result of {@link #encodePermission}.
    *
    * @throws IllegalArgumentException if the bytes are not a permission
    */
@@ -63,9 +63,9 @@ public record RoleRecord(String name, List<Permission> permissions) {
   }
 
   /**
-   * Reads the stored form. Fields that are not known are left out.
+   * Decodes the stored form, skipping unknown fields.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the bytes are not a role
    */
   public static RoleRecord decode(Bytes stored) {
     WireCursor in = new WireCursor(stored);

@@ -26,7 +26,7 @@ public record UserRecord(String name, Bytes password, List<String> roles, boolea
     roles = List.copyOf(roles);
   }
 
-  /** The same user with other roles. */
+  /** This user with other roles. */
   public UserRecord withRoles(List<String> others) {
     return new UserRecord(name, password, others, noPassword);
   }
@@ -43,9 +43,9 @@ public record UserRecord(String name, Bytes password, List<String> roles, boolea
   }
 
   /**
-   * Reads the stored form. Fields that are not known are left out.
+   * Decodes the stored form, skipping unknown fields.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the bytes are not a user
    */
   public static UserRecord decode(Bytes stored) {
     WireCursor in = new WireCursor(stored);
@@ -79,7 +79,7 @@ public record UserRecord(String name, Bytes password, List<String> roles, boolea
     return new UserRecord(name, password, roles, noPassword);
   }
 
-  /** Leaves out the hash. */
+  /** Omits the hash. */
   @Override
   public String toString() {
     return "UserRecord[name=" + name + ", roles=" + roles + ", noPassword=" + noPassword + "]";

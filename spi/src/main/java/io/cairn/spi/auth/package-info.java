@@ -3,7 +3,7 @@
  * The contract of access control: authentication of callers, and their permissions.
  *
  * <p>An {@link io.cairn.spi.auth.Authenticator} turns the credentials of a call into an {@link
- * io.cairn.spi.auth.Identity}; it may be slow and runs on a lane of its own. An {@link
+ * io.cairn.spi.auth.Identity}; it may be slow and runs on a separate lane. An {@link
  * io.cairn.spi.auth.AccessControl} holds users, roles and permissions as replicated state and
  * decides from an immutable view.
  *
@@ -26,10 +26,10 @@
  *       of the password. An empty password stays empty, and no login with it succeeds.
  *   <li>A8 Neither commands nor stored rows contain a secret with which a client could act as a
  *       user: no password and no token.
- *   <li>A9 A token ends with its user, with the user's password, and when access control is turned
- *       off. Signed tokens hold the revision of the state and expire.
+ *   <li>A9 A token becomes invalid when its user is deleted, when the user's password changes, and
+ *       when access control is turned off. Signed tokens hold the revision of the state and expire.
  *   <li>A10 A range is permitted if every key in it is, whichever permissions cover them. A
- *       permission for a single key covers this key alone, and one to read permits no writes.
+ *       permission for a single key covers this key alone, and a read permission permits no writes.
  *   <li>A11 While access control is on, users with the role {@code root} may do everything, only
  *       they administer, and anonymous callers may do nothing.
  * </ul>

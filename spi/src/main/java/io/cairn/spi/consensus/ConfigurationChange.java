@@ -4,7 +4,7 @@ package io.cairn.spi.consensus;
 import io.cairn.spi.store.Bytes;
 
 /**
- * A membership change, of one member.
+ * A membership change that concerns one member.
  *
  * @param kind the kind of change
  * @param member the member that it concerns
@@ -19,7 +19,7 @@ public record ConfigurationChange(Kind kind, long member, Bytes context) {
     ADD_LEARNER,
     /** A learner becomes a voter. */
     PROMOTE,
-    /** The member leaves for good. */
+    /** The member leaves permanently. */
     REMOVE,
     /** Only the state machine's data about the member changes. */
     UPDATE

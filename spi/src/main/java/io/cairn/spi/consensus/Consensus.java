@@ -8,8 +8,9 @@ import java.util.concurrent.CompletionStage;
  * Replicates commands to all members in one order (C1-C15).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Only {@link #start} and {@link #stop}. <b>Ownership.</b>
- * A proposal and its payload belong to the engine until they come back. <b>Failure.</b> Stages fail
- * with {@link ConsensusException}; a broken medium ends the process (C11).
+ * A proposal and its payload belong to the engine until they are applied or dropped.
+ * <b>Failure.</b> Stages fail with {@link ConsensusException}; a storage failure ends the process
+ * (C11).
  */
 @ThreadSafe
 public interface Consensus {
@@ -17,11 +18,11 @@ public interface Consensus {
   long NO_INDEX = -1;
 
   /**
-   * The index after which the log begins: that of the last received state that the log has recorded
-   * (C15), or of the last entry truncated. To be called before {@link #start}, so that the state
-   * machine can open the state that belongs to the log.
+   * The index after which the log begins: the index of the last received snapshot that the log has
+   * recorded (C15), or of the last truncated entry. It is called before {@link #start}, so that the
+   * state machine can open the state that matches the log.
    *
-   * <p>An engine that never receives states may leave it at 0.
+   * <p>An engine that never receives snapshots may leave it at 0.
    *
    * @throws ConsensusException if the log cannot be read
    */
@@ -42,18 +43,18 @@ public interface Consensus {
   void propose(Proposal proposal);
 
   /**
-   * Proposes a change of the configuration, which must differ from the present one in one member.
+   * Proposes a change of the configuration, which must differ from the current one in one member.
    */
   void proposeChange(ConfigurationChange change, Proposal proposal);
 
   /**
-   * Finds a read index: a state that has applied it is linearizable to read (C7). Callers that wait
-   * at the same time share a round. The stage completes on a lane of the engine, or fails with
+   * Finds a read index: reads of a state that has applied it are linearizable (C7). Callers that
+   * wait at the same time share a round. The stage completes on a lane of the engine, or fails with
    * {@link ConsensusException} when the leader changes or the request timeout passes.
    */
   CompletionStage<Long> readIndex();
 
-  /** The same without waiting, or {@link #NO_INDEX}; a sole voter answers at once. */
+  /** Returns a read index without waiting, or {@link #NO_INDEX}. A sole voter knows it at once. */
   long tryReadIndex();
 
   /** Transfers leadership to {@code member}; completes when that member is known to lead. */
@@ -63,11 +64,11 @@ public interface Consensus {
   ConsensusStatus status();
 
   /**
-   * The match index of a member: the highest that it is known to hold durably; 0 if unknown or if
-   * this member does not lead.
+   * The highest index that a member is known to hold durably (its match index); 0 if that is
+   * unknown or this member is not the leader.
    */
   long acknowledgedIndex(long member);
 
-  /** Stops taking part and closes the log (C12). */
+  /** Stops participating in consensus and closes the log (C12). */
   void stop();
 }

@@ -27,7 +27,7 @@ public final class ConsensusException extends RuntimeException {
     this.kind = kind;
   }
 
-  /** As above with a cause. */
+  /** Creates a failure with a cause. */
   public ConsensusException(Kind kind, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;

@@ -14,16 +14,16 @@ import java.util.List;
  *     when the directory already has a log or the member joins a running cluster
  * @param heartbeatMillis the length of a tick
  * @param electionMillis how long a follower waits for a leader
- * @param preVote whether a candidate asks before it raises the term
+ * @param preVote whether a candidate runs a pre-vote before it raises the term
  * @param requestTimeoutMillis how long a proposal or a read may wait
  * @param waitingBytesMax the bound of C6 in bytes
  * @param waitingProposalsMax the bound of C6 in proposals
- * @param leaderLeaseReads whether a leader may answer reads without a round of heartbeats while it
+ * @param leaderLeaseReads whether a leader may serve reads without a round of heartbeats while it
  *     holds a lease from a quorum, which saves a round trip but relies on clocks of nearly the same
  *     rate; the server never asks for it, and Cairn's own engine always confirms reads
- * @param snapshotBytesPerSecondMax how fast a state is sent to another member; 0 for no limit
+ * @param snapshotBytesPerSecondMax how fast a snapshot is sent to another member; 0 for no limit
  * @param goesOnAlone whether the member removes all others from its configuration and continues
- *     alone with everything in its log; for clusters that have lost their majority for good
+ *     alone with everything in its log; for clusters that have lost their majority permanently
  * @param hastensFirstElection whether a member that has started and reaches a majority shortens its
  *     first election timeout to the time that a leader needs to be heard; not with {@code
  *     leaderLeaseReads}

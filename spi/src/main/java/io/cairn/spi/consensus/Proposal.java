@@ -14,16 +14,17 @@ public interface Proposal {
   Bytes payload();
 
   /**
-   * Whether the proposer already has much in flight. An engine may drop such a proposal shortly
-   * before its bound is reached (C6), so that one client cannot fill the queue for all others.
+   * Whether the proposer already has many proposals or bytes in flight. An engine may drop such a
+   * proposal shortly before its bound is reached (C6), so that one client cannot fill the queue for
+   * all others.
    */
   default boolean isFromBusyClient() {
     return false;
   }
 
   /**
-   * The proposal will not come back. Called on a lane of the engine, or within the call that
-   * proposes when it is refused at once; must return quickly.
+   * Reports that the proposal will not be returned in an entry. Called on a lane of the engine, or
+   * within the proposing call if it is refused at once. Must return quickly.
    */
   void dropped(DropReason reason);
 }

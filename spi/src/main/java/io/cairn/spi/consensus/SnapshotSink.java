@@ -5,11 +5,11 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 
 /**
- * Receives a snapshot of the whole state, and builds it beside the state that serves (C13-C15).
+ * Receives a snapshot, and builds the new state alongside the one that is serving (C13-C15).
  *
  * <p><b>Threads.</b> One lane of the engine, except {@link #install}. <b>Blocking.</b> All may wait
- * for storage. <b>Failure.</b> Whatever is thrown, {@link #install} excepted, ends the transfer and
- * not the member.
+ * for storage. <b>Failure.</b> An exception ends the transfer, not the member, unless {@link
+ * #install} throws it.
  */
 @OnLane("snapshot")
 public interface SnapshotSink extends AutoCloseable {
@@ -20,22 +20,23 @@ public interface SnapshotSink extends AutoCloseable {
   Bytes resumeFrom();
 
   /**
-   * Takes the next part.
+   * Accepts the next part.
    *
-   * @throws RuntimeException if it is damaged or does not follow the one before
+   * @throws RuntimeException if it is damaged or does not follow the previous part
    */
   void accept(Bytes part);
 
   /**
-   * All parts have arrived: verifies the state and makes it durable, still beside the current one.
+   * Verifies the snapshot after its last part and makes it durable, still alongside the current
+   * state.
    *
    * @return its position in the log; the same as the sender's {@link SnapshotSource#point}
    */
   AppliedPoint complete();
 
   /**
-   * Replaces the current state by it. Called on the apply lane after {@link #complete}, when the
-   * engine's log has durably recorded the point (C15); what it throws ends the process.
+   * Replaces the current state with the snapshot. Called on the apply lane after {@link #complete},
+   * when the engine's log has durably recorded the point (C15). An exception ends the process.
    */
   @OnLane("apply")
   void install();

@@ -6,10 +6,10 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a snapshot of the whole state to another member, in parts (C13, C14).
+ * Sends a snapshot to another member, in parts (C13, C14).
  *
  * <p><b>Threads.</b> One lane of the engine. <b>Blocking.</b> {@link #next} may read from storage.
- * <b>Failure.</b> Whatever is thrown ends the transfer, not the member.
+ * <b>Failure.</b> An exception ends the transfer, not the member.
  */
 @OnLane("snapshot")
 public interface SnapshotSource extends AutoCloseable {
@@ -26,7 +26,7 @@ public interface SnapshotSource extends AutoCloseable {
   boolean fallsBehind();
 
   /**
-   * The position in the log of the state that was sent.
+   * The position in the log of the snapshot that was sent.
    *
    * @throws IllegalStateException before {@link #next} has returned null
    */

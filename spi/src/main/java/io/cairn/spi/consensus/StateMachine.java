@@ -9,8 +9,8 @@ import java.util.List;
  * Applies committed entries in order (C1, C2, C9).
  *
  * <p><b>Threads.</b> The apply lane, except {@link #durableIndex}, which any thread may call, and
- * snapshots, which have a lane of their own. <b>Blocking.</b> Applying may wait when unflushed
- * state has reached its bound. <b>Failure.</b> Applying is total: whatever it throws ends the
+ * snapshots, which have a separate lane. <b>Blocking.</b> Applying may wait when unflushed state
+ * has reached its bound. <b>Failure.</b> Applying must handle every entry: any exception ends the
  * process.
  */
 @OnLane("apply")
@@ -19,7 +19,7 @@ public interface StateMachine {
   AppliedPoint appliedPoint();
 
   /**
-   * Applies committed entries, publishes the outcome and then answers their proposals.
+   * Applies committed entries, publishes the outcome and then completes their proposals.
    *
    * @param entries at least one, ascending without gaps; the list belongs to the engine again when
    *     the call returns
@@ -29,7 +29,7 @@ public interface StateMachine {
   /**
    * Applies a configuration entry.
    *
-   * @return whether the change takes effect; the answer is the same on every member
+   * @return whether the change takes effect; the result is the same on every member
    */
   boolean applyChange(CommittedEntry entry, ConfigurationChange change);
 
@@ -37,14 +37,14 @@ public interface StateMachine {
   void leadership(Leadership leadership);
 
   /**
-   * Begins to send the whole state to another member (C13).
+   * Begins to send a snapshot to another member (C13).
    *
    * @param resumeFrom the receiving member's {@link SnapshotSink#resumeFrom}
    */
   @OnLane("snapshot")
   SnapshotSource sendSnapshot(Bytes resumeFrom);
 
-  /** Begins to receive a whole state (C13). Only one is received at a time. */
+  /** Begins to receive a snapshot (C13). Only one is received at a time. */
   @OnLane("snapshot")
   SnapshotSink receiveSnapshot();
 

@@ -6,9 +6,10 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 
 /**
- * What a consensus engine knows of a member that is not running, from its data directory.
+ * Inspects the data directory of a member that is not running, on behalf of a consensus engine.
  *
- * <p>A server asks before it makes the engine. Without an answer it assumes the worst.
+ * <p>A server calls it before it creates the engine. Without an implementation, the server assumes
+ * the worst.
  */
 @ThreadSafe
 @FunctionalInterface
@@ -29,10 +30,11 @@ public interface StoppedMember {
   }
 
   /**
-   * Whether a file in the folder of the log is the engine's own. An operator may have chosen a
-   * folder with other files in it. They stay when a member that has promised nothing begins anew.
+   * Whether a file in the log directory belongs to the engine. An operator may have chosen a
+   * directory that contains other files. Those are kept when a member that has promised nothing to
+   * its peers starts afresh.
    *
-   * @param name the file's name in that folder
+   * @param name the file's name in that directory
    */
   default boolean ownsLogFile(String name) {
     return true;

@@ -33,15 +33,15 @@
  *   <li>C11 After a failed write or sync of the log the member acknowledges nothing and stops.
  *   <li>C12 After {@code stop} has returned no call reaches the state machine; pending proposals
  *       have been dropped as {@link io.cairn.spi.consensus.DropReason#STOPPED}, or as timed out if
- *       it is in the log.
- *   <li>C13 A member whose next entry has been truncated from the leader's log receives the whole
- *       state: the parts of a {@link io.cairn.spi.consensus.SnapshotSource}, in order, without
- *       gaps, each once, into a {@link io.cairn.spi.consensus.SnapshotSink}. The engine does not
- *       look inside them. An interrupted transfer may resume later, also from another sender, at
- *       {@link io.cairn.spi.consensus.SnapshotSink#resumeFrom}.
+ *       they are in the log.
+ *   <li>C13 A member whose next entry has been truncated from the leader's log receives a snapshot:
+ *       the parts of a {@link io.cairn.spi.consensus.SnapshotSource}, in order, without gaps, each
+ *       once, into a {@link io.cairn.spi.consensus.SnapshotSink}. The engine does not look inside
+ *       them. An interrupted transfer may resume later, also from another sender, at {@link
+ *       io.cairn.spi.consensus.SnapshotSink#resumeFrom}.
  *   <li>C14 The received state is the one after applying the entry at its point, which may be later
  *       than the start of the transfer. Sender and receiver continue to apply entries meanwhile.
- *   <li>C15 A state is installed only if its point is above what is applied, after the log has
+ *   <li>C15 A snapshot is installed only if its point is above the applied index, after the log has
  *       recorded the point durably, and before any later entry is applied. After a crash between
  *       recording and installing, the state machine has both states, and must open the one at the
  *       point, which is then {@link io.cairn.spi.consensus.Consensus#truncatedIndex}.

@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * A directory tree of a member (X5, X6). Paths are relative, with {@code /} between names.
  *
- * <p><b>Threads.</b> Any, but never one that may be interrupted: an interrupt closes files under
- * all their users. <b>Blocking.</b> Every method may block. <b>Failure.</b> {@link IOException},
- * whose message names the path.
+ * <p><b>Threads.</b> Any, but never one that may be interrupted: an interrupt closes a file for all
+ * its users. <b>Blocking.</b> Every method may block. <b>Failure.</b> {@link IOException}, whose
+ * message names the path.
  */
 @ThreadSafe
 public interface Disk {
@@ -37,6 +37,6 @@ public interface Disk {
   /** Makes the names in a directory durable. */
   void syncDirectory(String directory) throws IOException;
 
-  /** Bytes that may still be written. */
+  /** The number of bytes that can still be written. */
   long freeBytes() throws IOException;
 }

@@ -4,7 +4,7 @@ package io.cairn.spi.environment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file (X5). One thread at a time writes and syncs; reads may go on beside. */
+/** An open file (X5). One thread at a time writes and syncs; reads may run concurrently. */
 @ThreadSafe
 public interface DiskFile extends AutoCloseable {
   /**
@@ -17,7 +17,7 @@ public interface DiskFile extends AutoCloseable {
   /** Writes all remaining bytes of {@code source} at {@code at}, growing the file if necessary. */
   void write(long at, ByteBuffer source) throws IOException;
 
-  /** Cuts or extends the file to {@code size} bytes. */
+  /** Truncates or extends the file to {@code size} bytes. */
   void truncate(long size) throws IOException;
 
   /** Makes all content written so far durable. A failure is final (X5). */

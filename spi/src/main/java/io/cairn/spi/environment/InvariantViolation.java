@@ -5,7 +5,7 @@ package io.cairn.spi.environment;
 public final class InvariantViolation extends Error {
   private static final long serialVersionUID = 1L;
 
-  /** Says what should have held and what was found. */
+  /** The message says what should have held and what was found. */
   public InvariantViolation(String message) {
     super(message);
   }

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
  * reaches them (X8).
  *
  * <p>Code that works in batches passes its constant through {@link #count}, {@link #bytes} or
- * {@link #nanos}. In production these methods return their argument. They never reverse the order
- * of two constants of the same kind. A constant that decides the result of a request, such as a
- * limit that causes a refusal, must not be scaled.
+ * {@link #nanos}. In production these methods return their argument. Scaling never reverses the
+ * order of two constants of the same kind. A constant that decides the result of a request, such as
+ * a limit that causes a refusal, must not be scaled.
  *
  * @param countMax the largest number of items in a batch
  * @param bytesDivisor the divisor of sizes; a power of two, so that powers of two remain so
@@ -22,7 +22,7 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
 
   private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
 
-  // Spares production the look-up. Only a thread that has set it depends on seeing it.
+  // Saves production the look-up. Only a thread that has set this flag needs to see it.
   private static boolean isUsed;
 
   /** Checks the ranges. */
@@ -48,17 +48,17 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
     return isUsed ? Math.min(usual, CURRENT.orElse(FULL).countMax) : usual;
   }
 
-  /** The size to use for one that is {@code usual} bytes in production; at least 1. */
+  /** The scaled value of a size that is {@code usual} bytes in production; at least 1. */
   public static int bytes(int usual) {
     return (int) bytes((long) usual);
   }
 
-  /** The size to use for one that is {@code usual} bytes in production; at least 1. */
+  /** The scaled value of a size that is {@code usual} bytes in production; at least 1. */
   public static long bytes(long usual) {
     return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).bytesDivisor) : usual;
   }
 
-  /** The period to use for one that is {@code usual} nanoseconds in production. */
+  /** The scaled value of a period that is {@code usual} nanoseconds in production. */
   public static long nanos(long usual) {
     return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).timeDivisor) : usual;
   }

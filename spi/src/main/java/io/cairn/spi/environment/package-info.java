@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Access to everything outside the process's own memory: time, randomness, threads, files and logs.
- * The other members are in {@code io.cairn.spi.network}.
+ * Access to other members is in {@code io.cairn.spi.network}.
  *
  * <p>Nothing in the kernel or in the consensus module reaches a clock, a thread, a file or a random
  * source by any other way, so that whole clusters can run in one deterministic thread under a
@@ -23,7 +23,7 @@
  *       renamed and removed in that directory. A failed sync is final: the data may be lost even if
  *       a later sync succeeds.
  *   <li>X6 {@link Disk#list} is sorted.
- *   <li>X7 A {@link Probe} answers false in production; a test may let the code take an unlikely
+ *   <li>X7 A {@link Probe} returns false in production; a test may let the code take an unlikely
  *       but legal choice.
  *   <li>X8 {@link Scale} changes no constant in production; a simulation may reduce the sizes of
  *       batches and long periods on its own thread.

@@ -25,7 +25,7 @@ public final class Histogram {
   /** The bounds in recorded units. */
   private final long[] limits;
 
-  /** One more than bounds, for values above all of them. */
+  /** One counter per bound, and one more for values above all bounds. */
   private final LongAdder[] counts;
 
   private final LongAdder sum = new LongAdder();
@@ -55,7 +55,7 @@ public final class Histogram {
   }
 
   /**
-   * As above for other values.
+   * A histogram of arbitrary values, with {@code count} bounds that double from {@code first} on.
    *
    * @param divisor the number of recorded units in one unit of the bounds
    */
@@ -115,8 +115,8 @@ public final class Histogram {
   }
 
   /**
-   * Forwards each further value, on the thread that records it, to another histogram. Those that
-   * were named before still get each value, too.
+   * Forwards each later value to {@code further}, on the thread that records it. Consumers that
+   * were registered earlier still receive each value.
    */
   public void forward(DoubleConsumer further) {
     var _ = listener.updateAndGet(former -> former == null ? further : former.andThen(further));

@@ -21,8 +21,8 @@ public final class MetricRegistry {
   /**
    * Collects from all sources.
    *
-   * @param failed called for a source that throws, with the reason; an {@link Error} is the cause
-   *     of an exception. The values that the source reported before stay.
+   * @param failed called for a source that throws, with the exception; an {@link Error} is wrapped
+   *     in an exception. The values that the source had already reported are kept.
    */
   public void collect(MetricSink sink, BiConsumer<MetricSource, RuntimeException> failed) {
     for (MetricSource source : sources) {
@@ -31,7 +31,7 @@ public final class MetricRegistry {
       } catch (RuntimeException e) {
         failed.accept(source, e);
       } catch (Error e) {
-        // A class that this runtime lacks, for instance. Measuring must never end a member.
+        // For example, a class is missing from this runtime. Metrics must never stop a member.
         failed.accept(source, new IllegalStateException(e.toString(), e));
       }
     }

@@ -6,7 +6,8 @@ import io.cairn.spi.environment.OnLane;
 /**
  * Receives the values of one collection.
  *
- * <p>Labels are given as names and values in turn: {@code add(3, "method", "Put", "code", "OK")}.
+ * <p>Labels are given as alternating names and values: {@code add(3, "method", "Put", "code",
+ * "OK")}.
  */
 @OnLane("metrics")
 public interface MetricSink {
@@ -16,7 +17,7 @@ public interface MetricSink {
     /** Adds one value. */
     void add(double value, String... labels);
 
-    /** Adds a whole number; from 2<sup>53</sup> on, digits are lost. */
+    /** Adds an integer; values from 2<sup>53</sup> on lose precision. */
     default void add(long value, String... labels) {
       add((double) value, labels);
     }
@@ -29,18 +30,18 @@ public interface MetricSink {
     void add(Histogram histogram, String... labels);
   }
 
-  /** Names a counter, which counts events since the process began. */
+  /** Declares a counter, which counts events since the process started. */
   Values counter(String name, String help);
 
-  /** Names a gauge, which shows a current value. */
+  /** Declares a gauge, which shows a current value. */
   Values gauge(String name, String help);
 
-  /** Names a histogram. */
+  /** Declares a histogram. */
   Distributions histogram(String name, String help);
 
   /**
-   * Takes how often something happened, and how much of something that was in all. A sink that has
-   * no such type publishes two counters.
+   * Reports a summary: the number of observations and their sum. A sink without such a type
+   * publishes two counters.
    */
   default void summary(String name, String help, double sum, long count) {
     counter(name + "_sum", help).add(sum);

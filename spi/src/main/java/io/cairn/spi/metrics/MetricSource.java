@@ -6,7 +6,7 @@ import io.cairn.spi.environment.ThreadSafe;
 /**
  * A part of the server that publishes metrics (M1-M4).
  *
- * <p><b>Threads.</b> {@link #collect} is called on a lane of its own, concurrently with the part's
+ * <p><b>Threads.</b> {@link #collect} is called on a dedicated lane, concurrently with the part's
  * other work. <b>Failure.</b> An exception is logged, and the other sources are still collected.
  */
 @ThreadSafe

@@ -3,22 +3,22 @@
  * The contract for publishing metrics, for parts of a server and for plugins.
  *
  * <p>A part counts in plain fields while it works and reports the values on request. It does not
- * know the reader of the values: the server's page {@code /metrics}, or the OpenTelemetry SDK of a
- * program that embeds the server. A part without metrics does nothing: the server looks for the
- * interface {@link MetricSource} on engines, consensus, networks and transports, and takes further
- * sources from the distribution's Dagger modules ({@code @IntoSet MetricSource}).
+ * know the reader of the values: the server's endpoint {@code /metrics}, or the OpenTelemetry SDK
+ * of a program that embeds the server. A part without metrics does nothing: the server looks for
+ * the interface {@link MetricSource} on engines, consensus, networks and transports, and takes
+ * further sources from the distribution's Dagger modules ({@code @IntoSet MetricSource}).
  *
  * <h2>Rules</h2>
  *
  * <ul>
- *   <li>M1 A source names each of its metrics at every collection, also one that has no values yet,
- *       always with the same type.
+ *   <li>M1 A source declares each of its metrics at every collection, even one that has no values
+ *       yet, always with the same type.
  *   <li>M2 Names and labels follow Prometheus: letters, digits and underscores. Those that begin
  *       with {@code etcd_} have the same meaning as in etcd; others begin with the name of the
  *       part.
  *   <li>M3 A counter never decreases while the process runs.
- *   <li>M4 Collections are made one at a time, on a lane of their own. A source may take a lock
- *       that is held for a few instructions or one batch, and must not wait for anything else.
+ *   <li>M4 Collections are made one at a time, on a dedicated lane. A source may take a lock that
+ *       is held for a few instructions or one batch, and must not wait for anything else.
  * </ul>
  *
  * <p>Start reading at {@link MetricSource}.

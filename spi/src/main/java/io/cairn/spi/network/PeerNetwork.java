@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Messages between the members of a cluster (N1).
  *
- * <p><b>Threads.</b> Any may send; receivers are called on a lane of the network and must return
- * quickly. <b>Blocking.</b> Never. <b>Failure.</b> Lost messages are not reported; a full queue
- * drops messages.
+ * <p><b>Threads.</b> Any thread may send; receivers are called on a lane of the network and must
+ * return quickly. <b>Blocking.</b> Never. <b>Failure.</b> Lost messages are not reported; a full
+ * queue drops messages.
  */
 @ThreadSafe
 public interface PeerNetwork {
@@ -22,7 +22,7 @@ public interface PeerNetwork {
   enum Channel {
     /** Raft messages. */
     CONSENSUS,
-    /** Snapshot streams, which must never delay the former. */
+    /** Snapshot streams, which must never delay Raft messages. */
     SNAPSHOT,
     /** Requests between the kernels of two members. */
     KERNEL
@@ -35,10 +35,10 @@ public interface PeerNetwork {
     void received(long from, Bytes message);
   }
 
-  /** Answers requests of other members. */
+  /** Responds to requests of other members. */
   @FunctionalInterface
   interface Responder {
-    /** Answers one request; the stage may fail. */
+    /** Responds to one request; the stage may fail. */
     CompletionStage<Bytes> respond(long from, Bytes request);
   }
 
@@ -47,13 +47,13 @@ public interface PeerNetwork {
   interface Watcher {
     /**
      * A connection with {@code member} is established. Its messages come from this incarnation and
-     * boot. Called before the first message of a boot is delivered, and each time that messages to
-     * the member can be sent again; so possibly several times for one boot.
+     * boot. Called before the first message of a boot is delivered, and whenever messages to the
+     * member can be sent again. It may therefore be called several times for one boot.
      */
     void connected(long member, long incarnation, long boot);
 
     /**
-     * Messages to {@code member} were lost, or the connection that carries them. Called once until
+     * Messages to {@code member}, or the connection that carries them, were lost. Called once until
      * messages can be sent again, not once per message.
      */
     void lost(long member);
@@ -72,7 +72,7 @@ public interface PeerNetwork {
     REMOVED,
     /** The two belong to different clusters. */
     OTHER_CLUSTER,
-    /** Another member than the expected one listens at the address. */
+    /** A member other than the expected one listens at the address. */
     OTHER_MEMBER,
     /** The {@link Gate} of the other member refused it. */
     UNWELCOME,
@@ -93,7 +93,8 @@ public interface PeerNetwork {
     @Nullable String refuses(long member, long incarnation, long boot);
 
     /**
-     * The same for a peer that may have {@linkplain PeerNetwork#present presented evidence}.
+     * The reason to refuse a peer that may have {@linkplain PeerNetwork#present presented
+     * evidence}.
      *
      * @param evidence as presented by the peer; empty if it presents none
      */
@@ -106,10 +107,10 @@ public interface PeerNetwork {
   long DISCONNECTED = -1;
 
   /**
-   * Sets the peer URLs of a member, and replaces earlier ones. Messages to unknown members are
-   * dropped. The exception are unknown members that connect and are accepted by the gate: they are
-   * answered at the URLs that they name, because a member that lags behind must hear a leader that
-   * joined meanwhile.
+   * Sets the peer URLs of a member, replacing earlier ones. Messages to unknown members are
+   * dropped, unless such a member connects and the gate accepts it. It is then reached at the URLs
+   * that it advertises, because a lagging member must be able to follow a leader that has joined
+   * meanwhile.
    */
   void reach(long member, List<String> urls);
 
@@ -125,28 +126,34 @@ public interface PeerNetwork {
   /** Sends a request; the stage fails if there is no response within {@code timeoutNanos}. */
   CompletionStage<Bytes> request(long member, Bytes request, long timeoutNanos);
 
-  /** Registers the one receiver of a channel; before any message can arrive. */
+  /** Registers the only receiver of a channel. Call it before any message can arrive. */
   void receive(Channel channel, Receiver receiver);
 
-  /** Registers the one responder; before any request can arrive. */
+  /** Registers the only responder. Call it before any request can arrive. */
   void respond(Responder responder);
 
-  /** Registers the observer of connections; before the first connection. Called like a receiver. */
+  /**
+   * Registers the observer of connections, which is called like a receiver. Register it before the
+   * first connection.
+   */
   void watch(Watcher watcher);
 
-  /** Registers the gate; before the first connection. May be called on any thread. */
+  /**
+   * Registers the gate, which may be called on any thread. Register it before the first connection.
+   */
   void admit(Gate gate);
 
   /**
    * Registers the evidence that this member presents to the {@link Gate} of every other member in
-   * its handshakes: a few hundred bytes that stay the same while the process runs; before any
-   * connection. With a network that does not carry it, gates decide by incarnation and boot.
+   * its handshakes. The evidence is a few hundred bytes that stay the same while the process runs.
+   * Register it before any connection. If a network does not carry it, gates decide by incarnation
+   * and boot.
    */
   default void present(Supplier<Bytes> evidence) {}
 
   /**
-   * Registers the description of the cluster that every client of a peer URL may read, above all a
-   * member that is about to join; before the first request.
+   * Registers the description of the cluster that every client of a peer URL may read, in
+   * particular a member that is about to join. Register it before the first request.
    */
   void describe(Supplier<Bytes> description);
 

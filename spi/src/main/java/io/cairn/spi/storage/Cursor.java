@@ -13,10 +13,10 @@ public interface Cursor extends AutoCloseable {
   /** Moves to the next entry; false at the end, and from then on. */
   boolean next();
 
-  /** The key of the present entry; stays valid after the cursor has moved on. */
+  /** The key of the current entry; stays valid after the cursor has moved on. */
   Bytes key();
 
-  /** The value of the present entry; stays valid after the cursor has moved on. */
+  /** The value of the current entry; stays valid after the cursor has moved on. */
   Bytes value();
 
   @Override

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @ThreadSafe
 public final class Pins {
-  /** Zero means released, for ever. Changed by any thread, by compare-and-set only. */
+  /** Zero means permanently released. Changed by any thread, with atomic operations only. */
   private final AtomicInteger count = new AtomicInteger(1);
 
   /** Set once, by {@link #close}; read by {@link #pin}. */

@@ -8,13 +8,13 @@ import java.util.List;
  * A set of ordered tables that survives a crash at any instruction (S1-S13).
  *
  * <p><b>Threads.</b> {@link #view}, {@link #size} and {@link #close} may be called from any thread.
- * {@link #commit} and {@link #barrier} are called by one thread at a time; {@link #reclaim} by
- * another, beside them. Any number of views may be open meanwhile.
+ * {@link #commit} and {@link #barrier} are called by one thread at a time; {@link #reclaim} may run
+ * concurrently on another thread. Any number of views may be open meanwhile.
  *
- * <p><b>Blocking.</b> Every method may block on the medium; none may be called on an event loop.
+ * <p><b>Blocking.</b> Every method may block on I/O; none may be called on an event loop.
  *
- * <p><b>Ownership.</b> Bytes handed in are the caller's again when the call returns; bytes handed
- * out are the caller's. A view pins resources until it is closed.
+ * <p><b>Ownership.</b> Bytes passed in belong to the caller again when the call returns; returned
+ * bytes belong to the caller. A view pins resources until it is closed.
  *
  * <p><b>Failure.</b> Methods throw {@link StorageException} and nothing else. After a failed commit
  * or barrier the engine refuses all further work (S7).

@@ -2,8 +2,8 @@
 package io.cairn.spi.storage;
 
 /**
- * The medium or the engine failed. The message is for operators: what failed, in which file or
- * table, and what to do.
+ * The storage device or the engine failed. The message is for operators: what failed, in which file
+ * or table, and what to do.
  */
 public abstract sealed class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -12,7 +12,7 @@ import java.util.List;
  * @param tables every table that will be used, in a fixed order (S12)
  * @param memoryBytesMax the memory for caches and write buffers together
  * @param nativeDirectory an existing directory where a backend may unpack native libraries, once
- * @param openFilesMax how many files of data the engine may keep open, at least {@link
+ * @param openFilesMax how many data files the engine may keep open, at least {@link
  *     #OPEN_FILES_MIN}. A few more, such as its lock, its log and the file being written, are not
  *     counted
  */
@@ -23,10 +23,10 @@ public record StorageOptions(
     Path nativeDirectory,
     int openFilesMax) {
 
-  /** The longest value that an engine must take, in bytes (S1). */
+  /** The longest value that an engine must accept, in bytes (S1). */
   public static final int VALUE_BYTES_MAX = 1 << 30;
 
-  /** The longest key that an engine must take, in bytes (S1). */
+  /** The longest key that an engine must accept, in bytes (S1). */
   public static final int KEY_BYTES_MAX = 255;
 
   /** The number of open files that is enough for every engine. */
@@ -43,7 +43,7 @@ public record StorageOptions(
     }
   }
 
-  /** The same with 256 open files, which suits a process of a single engine. */
+  /** Options with 256 open files, which suits a process with a single engine. */
   public StorageOptions(
       Path directory, List<Table> tables, long memoryBytesMax, Path nativeDirectory) {
     this(directory, tables, memoryBytesMax, nativeDirectory, OPEN_FILES_DEFAULT);

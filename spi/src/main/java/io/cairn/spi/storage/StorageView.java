@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * A stable view of an engine (S2).
  *
- * <p><b>Threads.</b> Any number at once, also for opening cursors. <b>Blocking.</b> May wait for
- * the medium. <b>Failure.</b> {@link StorageException}; for a closed view {@link
+ * <p><b>Threads.</b> Any number at once, also for opening cursors. <b>Blocking.</b> May block on
+ * I/O. <b>Failure.</b> {@link StorageException}; for a closed view {@link
  * StorageException.Refused}.
  */
 @ThreadSafe
@@ -18,7 +18,7 @@ public interface StorageView extends AutoCloseable {
   @FunctionalInterface
   interface Found {
     /**
-     * Takes the value of {@code keys.get(position)}.
+     * Receives the value of {@code keys.get(position)}.
      *
      * @param value a slice that stays valid for ever
      */
@@ -37,7 +37,7 @@ public interface StorageView extends AutoCloseable {
    */
   Cursor scan(Table table, Bytes from, Bytes to);
 
-  /** The same keys as {@link #scan}, last first (S5). */
+  /** A cursor over the same keys as {@link #scan}, in reverse order (S5). */
   Cursor scanReverse(Table table, Bytes from, Bytes to);
 
   @Override

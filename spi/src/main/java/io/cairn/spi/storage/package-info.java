@@ -3,7 +3,7 @@
  * The contract of a storage backend: a few tables of ordered byte keys that survive a crash.
  *
  * <p>A {@link io.cairn.spi.storage.StorageBackend} opens a {@link
- * io.cairn.spi.storage.StorageEngine} in a directory of its own. The kernel alone defines the
+ * io.cairn.spi.storage.StorageEngine} in a dedicated directory. The kernel alone defines the
  * content of the tables; an engine never looks inside keys or values, so all engines hold identical
  * content. The consensus log, not the engine, is what makes a write durable: an engine may lose its
  * newest commits in a crash, as long as what remains is a prefix of them.
@@ -24,7 +24,7 @@
  *       reverse).
  *   <li>S6 A read returns exactly what was written, or throws.
  *   <li>S7 After a failed commit or barrier the engine refuses all further work with {@link
- *       io.cairn.spi.storage.StorageException.Refused}; views taken before may go on.
+ *       io.cairn.spi.storage.StorageException.Refused}; views taken before may remain usable.
  *   <li>S8 An engine that lacks space throws {@link io.cairn.spi.storage.StorageException.Full};
  *       one that finds damage throws {@link io.cairn.spi.storage.StorageException.Damaged}; each
  *       names the file or table.

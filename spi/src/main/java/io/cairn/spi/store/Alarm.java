@@ -16,7 +16,7 @@ public record Alarm(long memberId, Kind kind) {
     NOSPACE,
     /** The data of members differs. */
     CORRUPT,
-    /** A number that is not known (V10). */
+    /** An unknown enum value (V10). */
     UNKNOWN
   }
 
@@ -28,7 +28,7 @@ public record Alarm(long memberId, Kind kind) {
     ACTIVATE,
     /** Clear one. */
     DEACTIVATE,
-    /** A number that is not known (V10). */
+    /** An unknown enum value (V10). */
     UNKNOWN
   }
 }

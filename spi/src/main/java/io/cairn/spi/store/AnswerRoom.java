@@ -12,15 +12,15 @@ import java.util.concurrent.CompletionStage;
  * memory from it for the data that it collects for long responses. All reservations end with the
  * call.
  *
- * <p>A read that finds no memory while it collects data releases its own and waits in a queue
- * ({@link #await}), or returns its result in parts ({@link #awaitTurn}, {@link LongRangeResult}). A
- * call that holds memory never waits for more, so there is no deadlock.
+ * <p>A read that finds no memory while it collects data releases its reservation and waits in a
+ * queue ({@link #await}), or returns its result in parts ({@link #awaitTurn}, {@link
+ * LongRangeResult}). A call that holds memory never waits for more, so there is no deadlock.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Nothing blocks. <b>Failure.</b> As each method says.
  */
 @ThreadSafe
 public interface AnswerRoom {
-  /** Without a bound, for callers inside the process, which own their results. */
+  /** An unbounded account for callers inside the process, which own their results. */
   AnswerRoom UNBOUNDED =
       new AnswerRoom() {
         @Override
@@ -79,9 +79,9 @@ public interface AnswerRoom {
   CompletionStage<Void> await(long bytesMin);
 
   /**
-   * Releases the whole reservation and waits until the call may return its result in parts, of
-   * which it may hold two at a time without a reservation. Completes on any thread. Fails with
-   * {@link Reason.ResponsesExhausted} if too many calls wait already, and with {@link
+   * Releases the whole reservation and waits until the call may return its result in parts. The
+   * call may then hold two parts at a time without a reservation. Completes on any thread. Fails
+   * with {@link Reason.ResponsesExhausted} if too many calls wait already, and with {@link
    * Reason.CallCanceled} if the call ends first.
    */
   CompletionStage<Void> awaitTurn();

@@ -5,18 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests of the Auth service. */
 public sealed interface AuthRequest {
-  /** Turns it on. */
+  /** Enables access control. */
   record Enable() implements AuthRequest {}
 
-  /** Turns it off. */
+  /** Disables access control. */
   record Disable() implements AuthRequest {}
 
-  /** Returns whether it is on. */
+  /** Returns whether access control is enabled. */
   record Status() implements AuthRequest {}
 
   /** Requests a token. */
   record Authenticate(String name, String password) implements AuthRequest {
-    /** Leaves out the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return "Authenticate[name=" + name + "]";
@@ -25,7 +25,7 @@ public sealed interface AuthRequest {
 
   /** Adds a user. */
   record UserAdd(String name, String password, boolean noPassword) implements AuthRequest {
-    /** Leaves out the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return "UserAdd[name=" + name + ", noPassword=" + noPassword + "]";
@@ -43,17 +43,17 @@ public sealed interface AuthRequest {
 
   /** Changes a password. */
   record UserChangePassword(String name, String password) implements AuthRequest {
-    /** Leaves out the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return "UserChangePassword[name=" + name + "]";
     }
   }
 
-  /** Gives a user a role. */
+  /** Grants a role to a user. */
   record UserGrantRole(String user, String role) implements AuthRequest {}
 
-  /** Takes a role from a user. */
+  /** Revokes a role from a user. */
   record UserRevokeRole(String user, String role) implements AuthRequest {}
 
   /** Adds a role. */
@@ -68,10 +68,10 @@ public sealed interface AuthRequest {
   /** Deletes a role. */
   record RoleDelete(String name) implements AuthRequest {}
 
-  /** Grants a permission to a role; null if the client did not set it. */
+  /** Grants a permission to a role. The permission is null if the client did not set it. */
   record RoleGrantPermission(String role, @Nullable Permission permission) implements AuthRequest {}
 
-  /** Takes a permission from a role. */
+  /** Revokes a permission from a role. */
   record RoleRevokePermission(String role, KeyRange range) implements AuthRequest {}
 
   /**
@@ -89,7 +89,7 @@ public sealed interface AuthRequest {
       WRITE,
       /** Both. */
       READWRITE,
-      /** A number that is not known (V10). */
+      /** An unknown enum value (V10). */
       UNKNOWN
     }
   }

@@ -8,7 +8,7 @@ public sealed interface AuthResult {
   /** The header. */
   ResponseHeader header();
 
-  /** The same with another header. */
+  /** This result with another header. */
   default AuthResult withHeader(ResponseHeader other) {
     return switch (this) {
       case Done _ -> new Done(other);
@@ -19,7 +19,7 @@ public sealed interface AuthResult {
     };
   }
 
-  /** It was done. */
+  /** The request succeeded and returns nothing else. */
   record Done(ResponseHeader header) implements AuthResult {}
 
   /** Whether access control is on, and the revision of its state. */
@@ -27,7 +27,7 @@ public sealed interface AuthResult {
 
   /** A token. */
   record Token(ResponseHeader header, String token) implements AuthResult {
-    /** Leaves out the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
       return "Token[header=" + header + "]";

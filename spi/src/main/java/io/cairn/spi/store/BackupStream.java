@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
 @OnLane("caller")
 public interface BackupStream extends AutoCloseable {
   /**
-   * A piece of the backup file. The last one is the SHA-256 digest of all before it.
+   * A piece of the backup file. The last chunk is the SHA-256 digest of all earlier chunks.
    *
-   * @param remainingBytes bytes of the file that follow, the digest not counted
+   * @param remainingBytes bytes of the file that follow, excluding the digest
    * @param data at most 32768 bytes
    * @param last whether this is the digest
    */

@@ -10,8 +10,8 @@ import java.util.Objects;
  * An immutable slice of a byte array.
  *
  * <p>Keys, values and encoded key-values travel through Cairn as slices of larger chunks, so that
- * nothing is copied between the store's memory and a reply. Two slices are equal when their bytes
- * are; the order is that of unsigned bytes, as etcd orders keys.
+ * nothing is copied between the store's memory and a response. Two slices are equal when their
+ * bytes are; the order is that of unsigned bytes, as etcd orders keys.
  *
  * <p><b>Ownership.</b> The creator of a slice guarantees that the bytes it covers never change
  * again. {@link #array} gives readers the backing array so that they can copy from it in bulk; they
@@ -142,7 +142,7 @@ public final class Bytes implements Comparable<Bytes> {
     return new String(array, offset, length, StandardCharsets.UTF_8);
   }
 
-  /** Compares as unsigned bytes; a prefix comes before what it is a prefix of. */
+  /** Compares as unsigned bytes; a prefix sorts before the longer slice. */
   @Override
   public int compareTo(Bytes other) {
     return Arrays.compareUnsigned(

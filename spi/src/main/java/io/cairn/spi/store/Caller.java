@@ -57,7 +57,10 @@ public record Caller(
     /** The memory account of its response, which ends with the call. */
     AnswerRoom room();
 
-    /** The account to which the store charges what it keeps for the caller, such as watchers. */
+    /**
+     * The account to which the store charges the memory that it holds for the caller, such as
+     * watchers.
+     */
     default MemoryAccount memory() {
       return MemoryAccount.UNLIMITED;
     }
@@ -70,23 +73,23 @@ public record Caller(
     /**
      * The executor on which the store continues a read that has waited for other members, such as
      * the event loop of the connection. Tasks are short and do not block. The executor may drop
-     * them once the call has ended. By default the store continues on one of its own lanes, on
-     * which writes wait meanwhile.
+     * them once the call has ended. By default the store continues on one of its own lanes, which
+     * delays writes on that lane.
      */
     default Executor executor() {
       return Runnable::run;
     }
   }
 
-  /** Leaves out the token. */
+  /** Omits the token. */
   @Override
   public String toString() {
     return "Caller[certificateName=" + certificateName + ", hasToken=" + (token != null) + "]";
   }
 
   /**
-   * The process itself, which needs no credentials: it may do everything, whatever access control
-   * says. Only this very object counts, so that no caller from outside can equal it.
+   * The process itself, which needs no credentials and bypasses access control. It is recognized by
+   * object identity, so that no external caller can pass for it.
    */
   public static final Caller LOCAL = new Caller(null, null, false, false, Call.ENDLESS);
 }

@@ -15,13 +15,13 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
   public enum Result {
     /** Equal. */
     EQUAL,
-    /** The stored one is greater. */
+    /** The stored value is greater. */
     GREATER,
-    /** The stored one is less. */
+    /** The stored value is less. */
     LESS,
     /** Different. */
     NOT_EQUAL,
-    /** A number that is not known (V10): always holds. */
+    /** An unknown enum value (V10): always holds. */
     UNKNOWN
   }
 
@@ -37,7 +37,7 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
     VALUE,
     /** The lease. */
     LEASE,
-    /** A number that is not known (V10): compares as equal. */
+    /** An unknown enum value (V10): compares as equal. */
     UNKNOWN
   }
 
@@ -60,7 +60,7 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
     record Value(Bytes value) implements Operand {}
   }
 
-  /** The operand as a number, 0 unless one of the target's kind was set. */
+  /** The operand as a number; 0 unless the field that matches the target was set. */
   public long number() {
     return operand instanceof Operand.Numeric(Target kind, long value) && kind == target
         ? value

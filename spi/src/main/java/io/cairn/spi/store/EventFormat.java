@@ -7,7 +7,7 @@ package io.cairn.spi.store;
  * <p>Rule V3: an event is one complete {@code events} field of etcd's watch response: tag {@code
  * 0x5a}, varint length, and an {@code mvccpb.Event} with its fields ascending (1 type, left out for
  * a put; 2 key-value; 3 previous key-value). Rule V4: a <em>run</em> is a slice of any number of
- * events, one after another. A transport that speaks protobuf copies runs into its reply as they
+ * events, one after another. A transport that speaks protobuf copies runs into its response as they
  * are; one that does not walks over them with {@link #forEach}.
  *
  * <p>Rule V5: the key-value of a deletion has the key and the modification revision only.
@@ -32,7 +32,7 @@ public final class EventFormat {
   @FunctionalInterface
   public interface Visitor {
     /**
-     * Takes the next event.
+     * Receives the next event.
      *
      * @param deletion whether the event is a deletion; otherwise it is a put
      * @param kv the encoded key-value

@@ -14,7 +14,7 @@ package io.cairn.spi.store;
 public record KeyValue(
     Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
 
-  /** The same record with another value. */
+  /** This key-value with another value. */
   public KeyValue withValue(Bytes other) {
     return new KeyValue(key, createRevision, modRevision, version, other, lease);
   }

@@ -57,7 +57,7 @@ public final class KeyValueFormat {
     return writeVarintField(target, end, TAG_LEASE, lease);
   }
 
-  /** One key-value in an array of its own. */
+  /** Encodes one key-value into a new array. */
   public static Bytes encode(KeyValue kv) {
     byte[] out =
         new byte
@@ -113,7 +113,7 @@ public final class KeyValueFormat {
     return in.bytes();
   }
 
-  /** The same key-value without its value, as a reply to a keys-only request. */
+  /** The key-value without its value, for the response to a keys-only request. */
   public static Bytes withoutValue(Bytes encoded) {
     KeyValue kv = decode(encoded);
     return kv.value().isEmpty() ? encoded : encode(kv.withValue(Bytes.EMPTY));

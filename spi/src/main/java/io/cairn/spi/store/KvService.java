@@ -35,7 +35,7 @@ public interface KvService {
   CompletionStage<TxnResult> txn(Caller caller, TxnRequest request);
 
   /**
-   * The most comparisons and operations that a transaction may have in all, nested ones included.
+   * The maximum total number of comparisons and operations in a transaction, including nested ones.
    * Each takes two bytes on the wire and more than a hundred in memory, so a transport stops
    * decoding at this number and responds with {@link Reason.TooManyOperations}.
    */

@@ -18,8 +18,8 @@ public non-sealed interface LongRangeResult extends RangeAnswer, AutoCloseable {
   int PART_BYTES = 1 << 20;
 
   /**
-   * How many bytes all key-values take as the repeated field of a message: each with a tag of one
-   * byte and its length as a varint before it.
+   * The total size of the key-values as a repeated protobuf field, in which a one-byte tag and a
+   * varint length precede each.
    */
   long fieldBytes();
 

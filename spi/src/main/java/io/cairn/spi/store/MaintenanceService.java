@@ -55,7 +55,7 @@ public interface MaintenanceService {
     ENABLE,
     /** Cancel it. */
     CANCEL,
-    /** A number that is not known (V10). */
+    /** An unknown enum value (V10). */
     UNKNOWN
   }
 

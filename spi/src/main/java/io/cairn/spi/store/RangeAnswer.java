@@ -6,7 +6,7 @@ public sealed interface RangeAnswer permits RangeResult, LongRangeResult {
   /** The header. */
   ResponseHeader header();
 
-  /** Whether the limit cut the result. */
+  /** Whether the limit truncated the result. */
   boolean more();
 
   /** The number of keys in the range at that revision, before limit and filters. */

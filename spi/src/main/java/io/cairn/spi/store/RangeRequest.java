@@ -40,7 +40,7 @@ public record RangeRequest(
     ASCEND,
     /** Greatest first. */
     DESCEND,
-    /** A number that is not known (V10). */
+    /** An unknown enum value (V10). */
     UNKNOWN
   }
 
@@ -56,7 +56,7 @@ public record RangeRequest(
     MOD,
     /** The value. */
     VALUE,
-    /** A number that is not known (V10). */
+    /** An unknown enum value (V10). */
     UNKNOWN
   }
 

@@ -3,7 +3,7 @@ package io.cairn.spi.store;
 
 /**
  * The reason why a request is refused. The names follow etcd's errors; each protocol has one table
- * with the texts and codes.
+ * with the messages and codes.
  */
 public sealed interface Reason {
 
@@ -51,10 +51,10 @@ public sealed interface Reason {
   /** Too many entries wait to be applied. */
   record TooManyRequests() implements Reason {}
 
-  /** A stream of a range cannot sort. */
+  /** A range stream does not support sorting. */
   record StreamCannotSort() implements Reason {}
 
-  /** A stream of a range cannot filter. */
+  /** A range stream does not support filters. */
   record StreamCannotFilter() implements Reason {}
 
   /** The caller's connection may not hold more memory. The request was not executed. */
@@ -77,7 +77,7 @@ public sealed interface Reason {
   /** There is no memory for the deadlines of further leases. */
   record TooManyLeases() implements Reason {}
 
-  /** The time to live is beyond the bound. */
+  /** The time to live exceeds the maximum. */
   record LeaseTtlTooLarge() implements Reason {}
 
   /** This member cannot confirm that it is the leader. */
@@ -129,7 +129,7 @@ public sealed interface Reason {
    */
   record PasswordGivenForNoPasswordUser() implements Reason {}
 
-  /** A password is longer than can be hashed. */
+  /** A password is too long to be hashed. */
   record PasswordTooLong() implements Reason {}
 
   /** A permission is missing in the request. */
@@ -165,7 +165,7 @@ public sealed interface Reason {
   /** One user or role has reached its size limit. */
   record AuthRecordTooLarge() implements Reason {}
 
-  /** Some members do not know access control, or have not started yet. */
+  /** Some members do not support access control, or have not started yet. */
   record AuthNotKnownToAll() implements Reason {}
 
   // Membership.
@@ -221,7 +221,7 @@ public sealed interface Reason {
   record Stopped() implements Reason {}
 
   /**
-   * The request was not done in time; the outcome is unknown (V9).
+   * The request did not complete in time; the outcome is unknown (V9).
    *
    * @param cause the probable cause
    */
@@ -244,10 +244,10 @@ public sealed interface Reason {
   /** The caller's deadline passed, or no leader was found in time. */
   record DeadlineExceeded() implements Reason {}
 
-  /** The caller went away while the request was pending. */
+  /** The caller cancelled or disconnected while the request was pending. */
   record RequestCanceled() implements Reason {}
 
-  /** The caller went away during a read. */
+  /** The caller cancelled or disconnected during a read. */
   record CallCanceled() implements Reason {}
 
   /**
@@ -259,7 +259,7 @@ public sealed interface Reason {
   /** The data of members differs. */
   record CorruptCluster() implements Reason {}
 
-  /** The client names an API version that is not text. */
+  /** The client's API version is not a valid string. */
   record InvalidClientApiVersion() implements Reason {}
 
   // Downgrades and everything else.
@@ -267,10 +267,10 @@ public sealed interface Reason {
   /** A version cannot be parsed. */
   record DowngradeVersionMalformed() implements Reason {}
 
-  /** A version is not the one before. */
+  /** The target of a downgrade is not the previous version. */
   record DowngradeVersionInvalid() implements Reason {}
 
-  /** A downgrade is under way already. */
+  /** A downgrade is already in progress. */
   record DowngradeInProgress() implements Reason {}
 
   /** The cluster's version has not been determined yet. */

@@ -5,9 +5,9 @@ package io.cairn.spi.store;
  * The header of a result.
  *
  * @param clusterId the cluster
- * @param memberId the member that answers
+ * @param memberId the responding member
  * @param revision the store's revision, as etcd defines it per request; 0 where there is none
- * @param term the answering member's term
+ * @param term the responding member's term
  */
 public record ResponseHeader(long clusterId, long memberId, long revision, long term) {
 

@@ -36,13 +36,13 @@ public interface WatchStream extends AutoCloseable {
   @Nullable WatchMessage next();
 
   /**
-   * Reads the events of the message that {@link #next} returned last once more. A transport that is
-   * short of memory drops them while a slow client has part of the message, and does not call
-   * {@link #next} before the client has all of it.
+   * Reads the events of the last message from {@link #next} again. A transport that is short of
+   * memory drops the events while a slow client has received only part of the message. It does not
+   * call {@link #next} until the client has received the whole message.
    *
-   * @return completes on any thread with the same events, and fails if they are not to be had any
-   *     more. Then, and with stores that do not read again, the transport ends the stream with an
-   *     error after which clients resume
+   * @return a stage that completes on any thread with the same events, or fails if they are no
+   *     longer available or the store cannot read them again. After a failure, the transport ends
+   *     the stream with an error after which clients resume
    */
   default CompletionStage<List<Bytes>> readAgain() {
     return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));

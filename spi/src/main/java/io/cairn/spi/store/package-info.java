@@ -4,7 +4,7 @@
  *
  * <p>A {@link io.cairn.spi.store.StoreService} has six services, those of etcd's v3 API. Every
  * request and result has the meaning that it has in etcd 3.7. Requests and results are records;
- * stored key-values and events cross in their encoded form ({@link
+ * stored key-values and events cross the API in their encoded form ({@link
  * io.cairn.spi.store.KeyValueFormat}, {@link io.cairn.spi.store.EventFormat}), so that a transport
  * can copy them without decoding.
  *

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * An address to listen on, and whether its connections use TLS.
  *
- * @param address the address; port 0 for any. For a Unix socket an unresolved one, which names its
- *     file
+ * @param address the address; port 0 for any. For a Unix socket, it is an unresolved address that
+ *     names the file
  * @param security which connections are accepted
  * @param socket the file of a Unix socket, which is listened on in place of {@code address}
  */
@@ -29,12 +29,12 @@ public record ListenAddress(InetSocketAddress address, Security security, Option
     }
   }
 
-  /** An address of the network. */
+  /** A TCP address. */
   public ListenAddress(InetSocketAddress address, Security security) {
     this(address, security, Optional.empty());
   }
 
-  /** A Unix socket, whose file is made when the server listens. */
+  /** A Unix socket, whose file is created when the server starts to listen. */
   public static ListenAddress ofSocket(Path socket, Security security) {
     return new ListenAddress(
         InetSocketAddress.createUnresolved(socket.toString(), 0), security, Optional.of(socket));

@@ -75,6 +75,6 @@ public interface TlsProvider {
     }
   }
 
-  /** Looks for renewed certificates, keys and CAs now (K7), without waiting for them. */
+  /** Starts a check for renewed certificates, keys and CAs (K7), and does not wait for it. */
   void refresh();
 }

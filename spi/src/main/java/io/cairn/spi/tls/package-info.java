@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The contract of a TLS provider: it holds certificates, keys and trusted authorities, and creates
- * an {@link javax.net.ssl.SSLEngine} for every connection.
+ * The contract of a TLS provider: it holds certificates, keys and trusted CAs, and creates an
+ * {@link javax.net.ssl.SSLEngine} for every connection.
  *
  * <p>Transports and the peer network own the sockets and drive the engines. They know nothing of
  * certificates, so a provider can renew them at any time.
@@ -17,17 +17,17 @@
  *   <li>K3 An outgoing connection offers {@code h2} by ALPN. A listener chooses {@code h2} or
  *       {@code http/1.1} if a client offers it, and accepts clients that offer neither or use no
  *       ALPN. If a client offers both, the client listener should choose {@code h2}, because gRPC
- *       through a proxy needs it. The peer listener should choose {@code http/1.1}, which its pages
- *       need.
+ *       through a proxy needs it. The peer listener should choose {@code http/1.1}, which its HTTP
+ *       endpoints need.
  *   <li>K4 A handshake succeeds only if the remote certificate is trusted. A listener that requires
- *       client certificates refuses clients without one, and certificates of unknown authorities.
- *       An outgoing connection refuses certificates of unknown authorities, and certificates that
- *       are not valid for the host it connects to.
+ *       client certificates refuses clients without one, and certificates of unknown CAs. An
+ *       outgoing connection refuses certificates of unknown CAs, and certificates that are not
+ *       valid for the host it connects to.
  *   <li>K5 Slow steps of a handshake, such as signatures and DNS look-ups, are delegated tasks of
  *       the engine.
  *   <li>K6 {@code identify} returns names only from a certificate that was verified in the
  *       handshake.
- *   <li>K7 Renewed certificates, keys and authorities apply to engines created afterwards; existing
+ *   <li>K7 Renewed certificates, keys and CAs apply to engines created afterwards; existing
  *       connections continue. Invalid material is ignored, and the previous material stays in use.
  * </ul>
  *

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Traces requests of clients.
  *
- * <p><b>Threads.</b> Any. <b>Blocking.</b> Never: spans are sent in the background, and dropped
- * when they cannot be.
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> Never: spans are sent in the background, and dropped if
+ * they cannot be sent.
  */
 @ThreadSafe
 public interface RequestTracer {

@@ -10,8 +10,8 @@ package io.cairn.spi.transport;
  * @param keepAliveMinMillis the shortest allowed interval between pings of a client
  * @param keepAliveIntervalMillis the idle time after which the server pings, 0 for never
  * @param keepAliveTimeoutMillis how long it waits for the response
- * @param connectionsMax the most connections of clients at a time, at least one; the process has no
- *     file descriptors for more. Further ones are accepted when others have closed
+ * @param connectionsMax the maximum number of client connections, at least one; the process has no
+ *     file descriptors for more. Further connections are accepted when others have closed
  * @param measuresDurations whether the transport measures how long calls take, which costs more
  *     than counting them
  */
@@ -38,7 +38,7 @@ public record TransportOptions(
     }
   }
 
-  /** As above without durations. */
+  /** Limits for a transport that does not measure durations. */
   public TransportOptions(
       int requestBytesMax,
       long concurrentStreamsMax,
@@ -56,7 +56,7 @@ public record TransportOptions(
         false);
   }
 
-  /** As above without a bound for connections. */
+  /** Limits without a bound on connections, for a transport that does not measure durations. */
   public TransportOptions(
       int requestBytesMax,
       long concurrentStreamsMax,
@@ -84,7 +84,7 @@ public record TransportOptions(
         measuresDurations);
   }
 
-  /** These limits, measuring how long calls take or not. */
+  /** These limits, with the measurement of call durations turned on or off. */
   public TransportOptions withDurations(boolean measured) {
     return new TransportOptions(
         requestBytesMax,

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The locked file also remembers whether the engine's creation was completed, so that a lost
  * data file is not taken for a new engine.
  *
- * <p><b>Threads.</b> Any. <b>Blocking.</b> On the medium, never for the lock. <b>Ownership.</b> The
- * caller closes it, after closing everything else that the engine has open. <b>Failure.</b> {@link
- * StorageException}, or {@link IOException} where the caller knows better what it means.
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> May block on I/O, but never waits for the lock.
+ * <b>Ownership.</b> The caller closes it, after closing everything else that the engine has open.
+ * <b>Failure.</b> {@link StorageException}, or {@link IOException} where the caller knows better
+ * what it means.
  */
 @ThreadSafe
 public final class DirectoryLock implements AutoCloseable {
@@ -39,8 +40,8 @@ public final class DirectoryLock implements AutoCloseable {
   private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
   /**
-   * The same for owners from other class loaders, which have a set of their own: system properties
-   * are what all of a process share. Each locked directory is one, named by this and its path.
+   * The prefix of the system properties that record locked directories, each followed by the path.
+   * Owners in other class loaders have a separate set, but the whole process shares the properties.
    */
   private static final String PROPERTY = "io.cairn.locked:";
 
@@ -109,7 +110,7 @@ public final class DirectoryLock implements AutoCloseable {
     file.force(true);
   }
 
-  /** Whether it has not been closed. */
+  /** Whether the lock has not been closed yet. */
   public boolean isHeld() {
     return file.isOpen();
   }
@@ -135,7 +136,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /** Returns false if this process has an owner of the directory. */
+  /** Registers the directory; returns false if it already has an owner in this process. */
   private static boolean register(Path real) {
     if (!LOCKED_HERE.add(real)) {
       return false;

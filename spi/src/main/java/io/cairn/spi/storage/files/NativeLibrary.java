@@ -18,7 +18,7 @@ import java.util.Optional;
  * Finds a backend's native library: installed on {@code java.library.path}, or unpacked once from a
  * jar into a directory of the member. The backend loads it.
  *
- * <p><b>Threads.</b> Any, and any number of processes. <b>Blocking.</b> On the medium.
+ * <p><b>Threads.</b> Any, and any number of processes. <b>Blocking.</b> May block on I/O.
  */
 public final class NativeLibrary {
   private NativeLibrary() {}
@@ -35,11 +35,11 @@ public final class NativeLibrary {
   }
 
   /**
-   * Unpacks a library, unless it is unpacked already. Each release of it gets a folder of its own.
+   * Unpacks a library, unless it is unpacked already. Each release gets a separate directory.
    *
    * @param packed the library, usually in a jar
    * @param natives the directory for all native libraries, created if it does not exist
-   * @param product the prefix of the folders of this library's releases
+   * @param product the prefix of the directories of this library's releases
    * @param name the name of the file
    * @return the file, complete and durable
    * @throws IOException naming the file that cannot be read or written
@@ -61,7 +61,7 @@ public final class NativeLibrary {
   }
 
   /**
-   * Synced before it gets its final name, so that the file is complete even after a power cut. An
+   * Syncs the file before it is renamed, so that it is complete even after a power cut. An
    * incomplete library would fail to load at every later start, with a cause that is hard to find.
    */
   private static void unpack(URLConnection connection, Path directory, Path library)
