@@ -128,7 +128,13 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     }
     if (hasInputEnded()) {
       var _ = body.rest(); // As in etcd, what follows the one request is ignored.
-      bodyMemory.complete();
+      if (route.isStream() || awaitsOthers()) {
+        // The call may never end, and its reservation would block the large requests of others.
+        bodyMemory.release();
+        response.read(true);
+      } else {
+        bodyMemory.complete();
+      }
     } else if (body.size() == 0) {
       bodyMemory.release(); // A stream may go on for ever, and its next requests may be small.
     } else {

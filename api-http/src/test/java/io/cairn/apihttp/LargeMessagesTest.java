@@ -188,6 +188,17 @@ final class LargeMessagesTest {
     assertLargeValueIsTaken();
   }
 
+  @Test
+  void endlessCallKeepsNoReservationAfterItsBodyHasEnded() throws Exception {
+    start(500_000, 60_000);
+    String create = "{\"create_request\":{\"key\":\"" + "AAAA".repeat(LARGE / 4) + "\"}}";
+    var _ = begin("POST /v3/watch HTTP/1.1\r\nContent-Length: " + create.length(), create);
+
+    // The first put may overtake the watch. The second one is queued after it.
+    assertLargeValueIsTaken();
+    assertLargeValueIsTaken();
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
