@@ -43,7 +43,7 @@ public final class ClientMemory implements MetricSource {
   /** A connection is heavy if its weight exceeds the capacity divided by this number. */
   private static final int HEAVY_DIVISOR = 1024;
 
-  /** The listener is called when the memory in use crosses a multiple of this part of capacity. */
+  /** The listener is called when the memory in use crosses a multiple of capacity / STEPS. */
   private static final int STEPS = 16;
 
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -192,7 +192,7 @@ public final class ClientMemory implements MetricSource {
     }
   }
 
-  /** An account with {@code reservedBytes} was evicted or closed. */
+  /** Records that an account with {@code reservedBytes} was evicted or closed. */
   void departs(long reservedBytes) {
     departing.addAndGet(reservedBytes);
   }

@@ -171,7 +171,10 @@ public final class MemoryAccount implements AutoCloseable {
     return true;
   }
 
-  /** The held bytes, each weighted by its age. See {@link ClientMemory}. */
+  /**
+   * The held bytes, weighted by their mean age. See {@link ClientMemory}. The cap applies to the
+   * sum, so one very old charge also gives newer charges their full weight.
+   */
   synchronized long weight(long nowNanos) {
     long byteAges = ((nowNanos >> TICK_SHIFT) + 1) * heldBytes - byteTicks;
     return Math.clamp(byteAges / FULL_WEIGHT_TICKS, 0, heldBytes);
@@ -189,7 +192,7 @@ public final class MemoryAccount implements AutoCloseable {
     return client;
   }
 
-  /** Has the connection closed. Returns false if it is closing already. */
+  /** Starts closing the connection. Returns false if it is closing already. */
   boolean evict() {
     synchronized (this) {
       if (memory == null || isEvicted || isClosed) {
