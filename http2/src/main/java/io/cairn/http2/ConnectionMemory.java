@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Ties a {@link MemoryAccount} to the life of a channel, whatever protocol the channel speaks. */
+/** Ties a {@link MemoryAccount} to the lifetime of a channel, for any protocol. */
 public final class ConnectionMemory {
   private static final AttributeKey<MemoryAccount> ACCOUNT =
       AttributeKey.valueOf(ConnectionMemory.class, "account");

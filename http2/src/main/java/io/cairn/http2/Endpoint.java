@@ -4,13 +4,13 @@ package io.cairn.http2;
 import io.cairn.spi.environment.OnLane;
 import java.util.List;
 
-/** The user of one connection, on either of its sides. */
+/** The application on the client or server side of one connection. */
 @OnLane("event loop of the connection")
 public sealed interface Endpoint {
-  /** An error in this process, not one of the peer or the network, ends the connection. */
+  /** The connection is closing because of an internal error, not one of the peer or the network. */
   void failed(Throwable failure);
 
-  /** The connection has ended. Its streams end next. */
+  /** The connection has closed. Its streams are closed next. */
   void closed(String reason);
 
   /** Serves requests. */

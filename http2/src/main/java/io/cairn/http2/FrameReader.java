@@ -16,8 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of a connection into frames, and checks all that can be checked without knowing
- * the streams.
+ * Splits the input of a connection into frames, and makes all checks that need no stream state.
  *
  * <p>Frames are parsed in an array of the event loop. Between reads a connection keeps only an
  * incomplete frame or header block, outside the heap, and is charged for it.
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class FrameReader {
   /** Receives well-formed frames. Arrays are valid until the method returns. */
   interface Listener {
-    /** A header block is complete; {@code fields} is null if they are too large. */
+    /** A header block is complete; {@code fields} is null if the block is too large. */
     void headers(int stream, @Nullable List<HeaderField> fields, boolean isLast)
         throws ProtocolViolation;
 
@@ -37,7 +36,7 @@ final class FrameReader {
 
     void setting(int identifier, long value) throws ProtocolViolation;
 
-    /** All settings of a frame have been passed on. */
+    /** All settings of a frame have been delivered. */
     void settingsEnded();
 
     void ping(long payload, boolean isAck) throws ProtocolViolation;
@@ -47,14 +46,17 @@ final class FrameReader {
 
   private static final int PRIORITY_BYTES = 5;
 
-  /** Headers somewhat above their limit end their stream only; these end the connection. */
+  /**
+   * Headers slightly above their limit fail only their stream. Above this size, the connection is
+   * closed.
+   */
   private static final int BLOCK_BYTES_MAX = 2 * HpackDecoder.LIST_BYTES_MAX;
 
   private static final FastThreadLocal<byte[]> SCRATCH =
       new FastThreadLocal<>() {
         @Override
         protected byte[] initialValue() {
-          return new byte[6 * Frames.PAYLOAD_BYTES_MAX]; // The largest read, behind a frame.
+          return new byte[6 * Frames.PAYLOAD_BYTES_MAX]; // A partial frame and the largest read.
         }
       };
 
@@ -66,7 +68,7 @@ final class FrameReader {
   private boolean hasSettings;
   private boolean isClosed;
 
-  /** The beginning of a frame. Its capacity is the length at which parsing can continue. */
+  /** An incomplete frame. Its capacity is the length at which parsing can continue. */
   private @Nullable ByteBuf partial;
 
   /** The fragments of a header block that CONTINUATION frames will complete. */
@@ -83,7 +85,7 @@ final class FrameReader {
     this.allocator = allocator;
   }
 
-  /** Consumes {@code input}, which stays the caller's. */
+  /** Consumes {@code input}. The caller still owns the buffer. */
   void read(ByteBuf input) throws ProtocolViolation {
     while (prefaceBytes < Frames.PREFACE.length() && input.isReadable()) {
       require(
@@ -110,7 +112,7 @@ final class FrameReader {
     charge.set(capacityOf(partial) + capacityOf(block));
   }
 
-  /** Passes nothing on any more, and frees what is incomplete. */
+  /** Stops delivering frames, and frees the incomplete frame and header block. */
   void close() {
     isClosed = true;
     ReferenceCountUtil.release(partial);

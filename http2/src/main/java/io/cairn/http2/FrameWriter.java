@@ -15,12 +15,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the frames of a connection one after the other, so that all responses of one turn of the
- * event loop take one buffer and one system call.
+ * Writes the frames of a connection in sequence. All responses of one turn of the event loop share
+ * one buffer and one system call.
  *
- * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. Other frames answer frames of the
- * peer, so the connection is not read while more than {@link #UNSENT_BYTES_MAX} wait. All buffers
- * are charged to the connection.
+ * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. Other frames respond to frames of
+ * the peer, so reading pauses while more than {@link #UNSENT_BYTES_MAX} bytes are unsent. All
+ * buffers are charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class FrameWriter {
@@ -39,7 +39,7 @@ final class FrameWriter {
   /** The buffer that is being filled. An idle connection has none. */
   private @Nullable Chunk current;
 
-  /** The bytes of frames that the operating system has not taken. */
+  /** The bytes of frames that the operating system has not accepted yet. */
   private int unsentBytes;
 
   private boolean isReadingPaused;
@@ -53,12 +53,12 @@ final class FrameWriter {
     this.flushSoon = flushSoon;
   }
 
-  /** Whether another frame of data may be written. */
+  /** Whether another DATA frame may be written. */
   boolean hasRoom() {
     return unsentBytes < DATA_BYTES_MAX;
   }
 
-  /** Counts the frames of headers and data. */
+  /** The number of HEADERS and DATA frames written. */
   long contentFrames() {
     return contentFrames;
   }
@@ -80,18 +80,18 @@ final class FrameWriter {
     contentFrames++;
   }
 
-  /** Begins a frame of data. The caller appends exactly {@code length} bytes to the result. */
+  /** Begins a DATA frame. The caller appends exactly {@code length} bytes to the result. */
   ByteBuf data(int stream, int length) {
     contentFrames++;
     return frame(Frames.DATA, 0, stream, length);
   }
 
-  /** An empty frame of data that ends a request or a response. */
+  /** Writes an empty DATA frame that ends a request or a response. */
   void end(int stream) {
     var _ = frame(Frames.DATA, Frames.END_STREAM, stream, 0);
   }
 
-  /** The first bytes of a connection. */
+  /** Writes the connection preface. */
   void preface(Http2Options options, boolean isClient) {
     if (isClient) {
       reserve(Frames.PREFACE.length()).writeBytes(Frames.PREFACE.getBytes(ISO_8859_1));
@@ -132,7 +132,7 @@ final class FrameWriter {
         .writeBytes(text.getBytes(ISO_8859_1));
   }
 
-  /** Calls {@code listener} when the frame that has just been written has left, or cannot. */
+  /** Calls {@code listener} when the latest frame has been sent, or has failed. */
   void whenSent(Http2Stream.WriteListener listener) {
     Objects.requireNonNull(current).listeners.add(listener);
   }
@@ -163,7 +163,7 @@ final class FrameWriter {
     return chunk.buffer;
   }
 
-  /** Buffers grow while one flush needs several. */
+  /** Starts a new buffer. Buffers get larger while one flush needs several of them. */
   private Chunk nextChunk(int frameBytes) {
     int before = current == null ? 0 : current.bytes;
     int capacity = Math.clamp(2L * (before + frameBytes), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
@@ -179,7 +179,7 @@ final class FrameWriter {
     try {
       return context.alloc().directBuffer(capacity);
     } catch (OutOfMemoryError e) {
-      // The peer would wait for the lost frame for ever.
+      // Without a failure, the peer would wait for the lost frame forever.
       context.executor().execute(() -> context.pipeline().fireExceptionCaught(e));
       throw e;
     }
@@ -224,7 +224,7 @@ final class FrameWriter {
       unsentBytes -= bytes;
       charge.add(-capacity);
       if (!written.isSuccess()) {
-        var _ = context.close(); // Frames are missing, so no later one may follow.
+        var _ = context.close(); // Frames were lost, so no more may be sent.
       } else if (wasFull && hasRoom()) {
         pauseReading(false);
         flushSoon.run();

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.http2;
 
-/** The numbers of the frame layer (RFC 9113, 4 and 6). */
+/** The constants of the frame layer (RFC 9113, 4 and 6). */
 final class Frames {
-  /** What a client sends before its first frame (3.4). */
+  /** The bytes that a client sends before its first frame (3.4). */
   static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
   /** Length (3), type (1), flags (1), stream (4). */
   static final int HEADER_BYTES = 9;
 
-  /** The payload that every endpoint accepts. This one neither accepts nor sends more. */
+  /**
+   * The payload size that every endpoint accepts. This implementation neither accepts nor sends
+   * more.
+   */
   static final int PAYLOAD_BYTES_MAX = 16_384;
 
   /** The window of a connection and of its streams, until a frame changes it. */

@@ -4,9 +4,9 @@ package io.cairn.http2;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A header. Each character stands for one byte on the wire, so no byte is lost or changed. */
+/** A header. Each character represents one byte on the wire, so no byte is lost or changed. */
 public record HeaderField(String name, String value) {
-  /** The least {@link #size} (RFC 7541, 4.1). */
+  /** The minimum {@link #size} (RFC 7541, 4.1). */
   static final int OVERHEAD = 32;
 
   /** The value of the first of {@code fields} with that name. */
@@ -19,7 +19,7 @@ public record HeaderField(String name, String value) {
     return null;
   }
 
-  /** What the field counts in a header table or a header list. */
+  /** The size that the field counts for in a header table or a header list. */
   int size() {
     return name.length() + value.length() + OVERHEAD;
   }

@@ -10,14 +10,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the header blocks of one connection, in their order (RFC 7541).
+ * Decodes the header blocks of one connection, in order (RFC 7541).
  *
  * <p>Clients send nearly all fields of a call as indexes. Those cost an array access each, and
  * their strings keep their hash codes from call to call.
  */
 @OnLane("event loop of the connection")
 final class HpackDecoder {
-  /** All headers of a request together; tokens can be long. */
+  /** The limit for all headers of a request together. Tokens can be long. */
   static final int LIST_BYTES_MAX = 64 * 1024;
 
   /** The protocol's default, which this side does not change. */
@@ -25,10 +25,10 @@ final class HpackDecoder {
 
   private static final int SLOTS = TABLE_BYTES_MAX / HeaderField.OVERHEAD;
 
-  /** Four bytes behind the prefix hold more than any valid length or index. */
+  /** Four bytes after the prefix hold more than any valid length or index. */
   private static final int INTEGER_SHIFT_MAX = 21;
 
-  /** The dynamic table: a ring of {@link #count} fields from {@link #newest} on. */
+  /** The dynamic table: a ring of {@link #count} fields that starts at {@link #newest}. */
   private final @Nullable HeaderField[] table = new HeaderField[SLOTS];
 
   private int newest;
@@ -49,7 +49,8 @@ final class HpackDecoder {
     }
     List<HeaderField> fields = new ArrayList<>(16);
     long listBytes = 0;
-    // Also beyond the limit, because later blocks depend on what this one adds to the table.
+    // Decoding continues past the limit, because later blocks depend on the table entries of this
+    // one.
     while (at < end) {
       HeaderField field = field(block);
       listBytes += field.size();

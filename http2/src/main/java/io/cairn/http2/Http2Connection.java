@@ -26,15 +26,16 @@ import org.jspecify.annotations.Nullable;
  * <tr><th>from</th><th>to</th><th>because</th></tr>
  * <tr><td>new</td><td>open</td><td>the peer's preface and settings have arrived</td></tr>
  * <tr><td>open</td><td>warned</td><td>a server {@link #drain drains}: a first GOAWAY tells the
- * client to open no more streams; those on their way are served (RFC 9113, 6.8)</td></tr>
- * <tr><td>warned</td><td>draining</td><td>the client has answered the ping after it, or is late: a
- * second GOAWAY names the last stream</td></tr>
+ * client to open no more streams; streams in flight are served (RFC 9113, 6.8)</td></tr>
+ * <tr><td>warned</td><td>draining</td><td>the client has acknowledged the ping after it, or has
+ * timed out: a second GOAWAY names the last stream</td></tr>
  * <tr><td>draining</td><td>closed</td><td>the last stream has ended</td></tr>
- * <tr><td>any</td><td>closed</td><td>the peer has gone, or has violated the protocol</td></tr>
+ * <tr><td>any</td><td>closed</td><td>the peer has disconnected, or has violated the
+ * protocol</td></tr>
  * </table>
  *
- * <p>The connection's receive window is refilled at once, so that a stream that waits holds up no
- * other. The windows of the streams bound what is received and not processed.
+ * <p>The connection's receive window is refilled at once, so that a waiting stream blocks no other.
+ * The stream windows bound the data that is received but not yet processed.
  *
  * <p>Streams and buffers are charged to the channel's {@link ConnectionMemory memory account}. A
  * request for which the account has no room is refused before it is opened.
@@ -68,7 +69,7 @@ final class Http2Connection {
   private final Map<Integer, Http2Stream> streams = new HashMap<>();
   private State state = State.NEW;
 
-  /** Limits the time in the states new, warned and closed. */
+  /** The timeout of the states new, warned and closed. */
   private @Nullable Future<?> timer;
 
   private int lastOpened;
@@ -105,7 +106,7 @@ final class Http2Connection {
     }
   }
 
-  /** Takes over bytes from the socket. */
+  /** Processes bytes from the socket, and releases the buffer. */
   void read(ByteBuf bytes) {
     try {
       keepAlive.heard();
@@ -119,7 +120,7 @@ final class Http2Connection {
     }
   }
 
-  /** Sends what can be sent. */
+  /** Sends as much pending output as flow control allows. */
   void flush() {
     if (!isFlushDue || state == State.CLOSED) {
       return;
@@ -141,7 +142,7 @@ final class Http2Connection {
     }
   }
 
-  /** Closes the connection; that of a server once its streams have ended. */
+  /** Closes the connection. A server first lets its streams finish. */
   void drain() {
     if (state == State.NEW || !isServer) {
       flush();
@@ -184,7 +185,8 @@ final class Http2Connection {
   }
 
   /**
-   * Also during a read: TLS may pass on bytes without a {@code channelReadComplete} behind them.
+   * Schedules a flush, even during a read: TLS may deliver bytes without a {@code
+   * channelReadComplete} after them.
    */
   private void flushSoon() {
     if (!isFlushDue && state != State.CLOSED) {
@@ -261,7 +263,7 @@ final class Http2Connection {
     return stream;
   }
 
-  /** Null for a stream that has ended, whose frames may have been on their way (5.1). */
+  /** Returns null for a closed stream, whose frames may still have been in flight (5.1). */
   private @Nullable Http2Stream find(int id) throws ProtocolViolation {
     require((id & 1) == 1 && id <= lastOpened, "a frame for a stream that was never opened");
     return streams.get(id);
@@ -312,7 +314,7 @@ final class Http2Connection {
     public void reset(int id) throws ProtocolViolation {
       require(id != 0, "RST_STREAM without a stream");
       // RFC 9113 makes the reset of an unopened stream an error. Some clients send one when a call
-      // is cancelled before its headers have left, and etcd ignores it.
+      // is cancelled before its headers have been sent, and etcd ignores it.
       Http2Stream stream = streams.get(id);
       if (stream != null) {
         stream.close(false);
@@ -333,7 +335,7 @@ final class Http2Connection {
                 value >= Frames.PAYLOAD_BYTES_MAX && value < FRAME_SIZE_LIMIT,
                 "an invalid SETTINGS_MAX_FRAME_SIZE");
         default -> {
-          // Unknown, advisory, or about further streams of this side.
+          // The setting is unknown or advisory, or limits streams that this side never opens.
         }
       }
     }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Speaks HTTP/2 on a connected channel, as the last handler of its pipeline.
  *
- * <p>Closing the channel of a server lets its streams finish. That of a client closes behind what
- * can be sent at once.
+ * <p>Closing the channel of a server lets its streams finish. The channel of a client closes after
+ * the output that can be sent at once.
  */
 @OnLane("event loop of the connection")
 public final class Http2Handler extends ChannelDuplexHandler {
@@ -25,7 +25,7 @@ public final class Http2Handler extends ChannelDuplexHandler {
   public static final long PREFACE_SECONDS_MAX = 120;
 
   /**
-   * The buffers for such channels: two arenas with chunks of 2 MiB. Netty's default takes more
+   * The allocator for HTTP/2 channels: two arenas with chunks of 2 MiB. Netty's default takes more
    * memory the more processors the machine has.
    */
   public static final ByteBufAllocator ALLOCATOR =
@@ -49,7 +49,9 @@ public final class Http2Handler extends ChannelDuplexHandler {
     this.endpoint = endpoint;
   }
 
-  /** Whether {@code cause} is a broken socket or TLS record: the usual ways in which peers go. */
+  /**
+   * Whether {@code cause} is a broken socket or TLS record, which is how peers usually disconnect.
+   */
   public static boolean isOfNetwork(Throwable cause) {
     return cause instanceof IOException
         || (cause instanceof DecoderException && cause.getCause() instanceof IOException);

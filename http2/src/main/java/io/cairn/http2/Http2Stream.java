@@ -21,7 +21,7 @@ public final class Http2Stream {
   /** Receives the events of a stream. */
   public interface Listener {
     /**
-     * Data has arrived; its array is reused once this returns. The peer can send more only as far
+     * Data has arrived. Its array is reused after this returns. The peer can send only as much more
      * as {@link #permit} allows.
      */
     void received(Bytes data, boolean isLast);
@@ -29,14 +29,20 @@ public final class Http2Stream {
     /** The stream has become {@link #isWritable writable} again. */
     void writable();
 
-    /** The stream has ended; the last call. {@code isComplete} if its trailers were written. */
+    /**
+     * The stream has ended, and no call follows. {@code isComplete} is true if its trailers were
+     * written.
+     */
     void closed(boolean isComplete);
   }
 
-  /** Learns what has become of written data. */
+  /** Receives the outcome of a write. */
   @FunctionalInterface
   public interface WriteListener {
-    /** The operating system has taken all of it, or else the stream has ended before. */
+    /**
+     * The operating system has accepted all the data if {@code isTaken}; otherwise the stream ended
+     * first.
+     */
     void written(boolean isTaken);
   }
 
@@ -44,7 +50,7 @@ public final class Http2Stream {
 
   private static final int WRITABLE_BYTES_MAX = 32 << 10;
 
-  /** The objects of a stream and of the call that it carries, without headers and messages. */
+  /** The memory for the objects of a stream and its call, without headers and messages. */
   private static final int STREAM_BYTES = 512;
 
   /** The most queued data that is charged. The server reserves memory for longer responses. */
@@ -70,7 +76,7 @@ public final class Http2Stream {
   /** Data that waits for the scheduler; null if there is none, as for most streams. */
   private @Nullable ArrayDeque<Queued> queue;
 
-  /** Trailers that wait behind the queue. */
+  /** The trailers to send after the queued data. */
   private @Nullable HeaderBlock trailers;
 
   Http2Stream(
@@ -111,7 +117,10 @@ public final class Http2Stream {
     }
   }
 
-  /** The bytes that flow control allows to send; negative if the peer has shrunk its windows. */
+  /**
+   * The bytes that flow control allows this side to send; negative if the peer has shrunk its
+   * windows.
+   */
   public int sendWindow() {
     return (int) Math.min(ownWindow(), scheduler.window());
   }
@@ -126,7 +135,7 @@ public final class Http2Stream {
     return isClosed;
   }
 
-  /** Whether little enough is queued to write more. */
+  /** Whether the queue is short enough for another write. */
   public boolean isWritable() {
     return !isEnding() && queuedBytes < WRITABLE_BYTES_MAX;
   }
@@ -139,7 +148,8 @@ public final class Http2Stream {
   }
 
   /**
-   * Begins data in the connection's own buffer, if it fits into one frame that need not wait.
+   * Starts a DATA frame in the connection's buffer, if the data fits into one frame that can be
+   * sent at once.
    *
    * @return the buffer, to which the caller appends exactly {@code length} bytes at once; null if
    *     the data has to go through {@link #write}
@@ -151,7 +161,7 @@ public final class Http2Stream {
         : null;
   }
 
-  /** Takes over {@code data}, and sends it as the peer accepts it. */
+  /** Takes ownership of {@code data}, and sends it as flow control allows. */
   public void write(ByteBuf data, @Nullable WriteListener whenWritten) {
     Queued queued = new Queued(data, whenWritten);
     if (connection.isEvicted()) {
@@ -169,7 +179,10 @@ public final class Http2Stream {
     scheduler.add(this);
   }
 
-  /** Ends the response with {@code last} after all data; without trailers, if it is empty. */
+  /**
+   * Ends the response with {@code last} after all data. If {@code last} is empty, no trailers are
+   * sent.
+   */
   public void writeTrailers(HeaderBlock last) {
     if (isEnding()) {
       return;
@@ -182,7 +195,7 @@ public final class Http2Stream {
     }
   }
 
-  /** Ends the request of a client, behind all data. The response may go on. */
+  /** Ends a client's request after all data. The response may continue. */
   public void writeEnd() {
     if (!isEnding()) {
       isOutputEnded = true;
@@ -192,7 +205,7 @@ public final class Http2Stream {
     }
   }
 
-  /** Ends the stream at once, and drops what is queued. */
+  /** Ends the stream at once, and drops the queued data. */
   public void reset(ErrorCode code) {
     if (!isClosed) {
       writer.reset(id, code);
@@ -246,14 +259,14 @@ public final class Http2Stream {
     }
   }
 
-  /** Asks for a turn, if there is data to send. */
+  /** Queues this stream at the scheduler, if it has data to send. */
   void schedule() {
     if (queue != null) {
       scheduler.add(this);
     }
   }
 
-  /** Uses this stream's turn. */
+  /** Writes one frame of queued data; called when it is this stream's turn. */
   void writeQueuedFrame() {
     ArrayDeque<Queued> waiting = queue;
     int permitted = Math.min(sendWindow(), Frames.PAYLOAD_BYTES_MAX);

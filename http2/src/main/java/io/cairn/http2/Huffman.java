@@ -29,13 +29,13 @@ final class Huffman {
     25, 24, 24, 26, 23, 26, 27, 26, 26, 27, 27, 27, 27, 27, 28, 27, 27, 27, 27, 27, 26, 30
   };
 
-  /** In the order of their codes. */
+  /** The symbols, in the order of their codes. */
   private static final int[] SYMBOLS = new int[BITS.length];
 
-  /** By length: the value behind the last code, padded to 32 bits. */
+  /** For each code length, the value after the last code, padded to 32 bits. */
   private static final long[] LIMITS = new long[BITS_MAX + 1];
 
-  /** By length: the position of a symbol in {@link #SYMBOLS}, less its code. */
+  /** For each code length, the position of a symbol in {@link #SYMBOLS} minus its code. */
   private static final int[] OFFSETS = new int[BITS_MAX + 1];
 
   static {
@@ -60,7 +60,7 @@ final class Huffman {
     byte[] text = new byte[(to - from) * Byte.SIZE / BITS_MIN];
     int length = 0;
     int at = from;
-    long unread = 0; // From the highest bit on.
+    long unread = 0; // The bits are left-aligned.
     int unreadBits = 0;
     while (true) {
       while (unreadBits < Integer.SIZE && at < to) {

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pings of a connection, by the rules of gRPC: finds peers that have vanished, and as a server
- * refuses clients that ping too often.
+ * Handles the pings of a connection by the rules of gRPC. It detects dead peers and, on a server,
+ * disconnects clients that ping too often.
  */
 @OnLane("event loop of the connection")
 final class KeepAlive {
@@ -54,13 +54,16 @@ final class KeepAlive {
     }
   }
 
-  /** Bytes of the peer have arrived. */
+  /** Records that bytes have arrived from the peer. */
   void heard() {
     heardNanos = loop.ticker().nanoTime();
     awaitsPeer = false;
   }
 
-  /** Answers a ping. One that follows a response is free: clients measure bandwidth with those. */
+  /**
+   * Acknowledges a ping. A ping after a response is not rate-limited, because clients measure
+   * bandwidth with those.
+   */
   void answer(long payload, boolean hasStreams) throws ProtocolViolation {
     long nanosMin =
         hasStreams

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.http2;
 
-/** A mistake of the peer that ends its connection. The peer gets the code and the text. */
+/**
+ * A protocol error of the peer that closes its connection. The peer receives the code and the text.
+ */
 final class ProtocolViolation extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +16,7 @@ final class ProtocolViolation extends Exception {
     this.text = text;
   }
 
-  /** Throws a {@code PROTOCOL_ERROR} with {@code text} unless the peer has kept a rule. */
+  /** Throws a {@code PROTOCOL_ERROR} with {@code text} unless {@code isKept}. */
   static void require(boolean isKept, String text) throws ProtocolViolation {
     if (!isKept) {
       throw new ProtocolViolation(ErrorCode.PROTOCOL_ERROR, text);

@@ -6,15 +6,18 @@ import io.netty.buffer.ByteBuf;
 import java.util.LinkedHashSet;
 
 /**
- * Shares a connection among the streams that have data to send: one frame each in turn, so that a
- * long response does not delay the others, while the connection's window and socket have room.
+ * Shares a connection among the streams that have data to send. Each stream sends one frame in
+ * turn, so a long response does not delay the others. Sending continues while the connection's
+ * window and socket have room.
  */
 @OnLane("event loop of the connection")
 final class SendScheduler {
   private final FrameWriter writer;
   private final Runnable flushSoon;
 
-  /** Streams with queued data. One whose own window is empty leaves at its turn. */
+  /**
+   * The streams with queued data. A stream whose own window is exhausted is removed at its turn.
+   */
   private final LinkedHashSet<Http2Stream> waiting = new LinkedHashSet<>();
 
   private int window = Frames.DEFAULT_WINDOW_BYTES;
@@ -25,12 +28,12 @@ final class SendScheduler {
     this.flushSoon = flushSoon;
   }
 
-  /** What the peer permits to send on all streams together. */
+  /** The bytes that the peer allows on all streams together. */
   int window() {
     return window;
   }
 
-  /** What it permits on each stream beside its window updates. */
+  /** The bytes that the peer allows on each stream, in addition to its window updates. */
   int initialStreamWindow() {
     return initialStreamWindow;
   }
@@ -45,12 +48,12 @@ final class SendScheduler {
     flushSoon.run();
   }
 
-  /** Whether a frame of {@code length} can be written at once, and overtakes no other stream. */
+  /** Whether a frame of {@code length} can be written at once without overtaking another stream. */
   boolean isFreeFor(int length) {
     return length <= window && waiting.isEmpty() && writer.hasRoom();
   }
 
-  /** Begins a frame of data, as {@link FrameWriter#data} does, and counts it. */
+  /** Begins a DATA frame, as {@link FrameWriter#data} does, and deducts it from the window. */
   ByteBuf data(int stream, int length) {
     ByteBuf out = writer.data(stream, length);
     window -= length;
@@ -66,7 +69,7 @@ final class SendScheduler {
     waiting.remove(stream);
   }
 
-  /** Writes queued data as far as there is room. */
+  /** Writes queued data while the window and the socket have room. */
   void run() {
     while (!waiting.isEmpty() && window > 0 && writer.hasRoom()) {
       waiting.removeFirst().writeQueuedFrame();

@@ -11,27 +11,30 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The headers and trailers of gRPC. Those of a success are encoded once. */
+/** The headers and trailers of gRPC. Those of a successful call are encoded once. */
 public final class GrpcHeaders {
-  /** Of requests and responses. */
+  /** The content type of requests and responses. */
   public static final String CONTENT_TYPE = "application/grpc";
 
   private static final int HTTP_OK = 200;
 
-  /** A text may quote the request, and clients accept 8 KiB of trailers. */
+  /**
+   * The limit of a status message. A message may quote the request, and clients accept 8 KiB of
+   * trailers.
+   */
   private static final int MESSAGE_CHARS_MAX = 7 << 10;
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-  /** What precedes the messages of a response without metadata. */
+  /** The headers of a response without metadata. */
   public static final HeaderBlock RESPONSE = response();
 
-  /** What follows the messages of a call that has succeeded. */
+  /** The trailers of a successful call. */
   public static final HeaderBlock SUCCESS = trailers(Status.OK);
 
   private GrpcHeaders() {}
 
-  /** What precedes the messages of a request. */
+  /** The headers of a request. */
   public static HeaderBlock request(
       String scheme, String authority, String path, List<HeaderField> metadata) {
     return block(
@@ -45,12 +48,12 @@ public final class GrpcHeaders {
         metadata);
   }
 
-  /** What precedes the messages of a response. */
+  /** The headers of a response. */
   public static HeaderBlock response(HeaderField... metadata) {
     return block(head(HTTP_OK), List.of(metadata));
   }
 
-  /** What follows them. */
+  /** The trailers of a response. */
   public static HeaderBlock trailers(Status status, HeaderField... metadata) {
     return HeaderBlock.of(tail(status, metadata));
   }
@@ -60,12 +63,15 @@ public final class GrpcHeaders {
     return block(head(HTTP_OK), tail(status, metadata));
   }
 
-  /** The same for a client that may understand HTTP only. */
+  /** A whole error response for a client that may understand only HTTP. */
   public static HeaderBlock httpError(int httpStatus, Status status) {
     return block(head(httpStatus), tail(status));
   }
 
-  /** Why a response has ended with {@code fields}: its text, or else its status. */
+  /**
+   * Describes why a response ended with {@code fields}: its status message, or else its status
+   * code.
+   */
   public static String describe(List<HeaderField> fields) {
     String text = HeaderField.find(fields, "grpc-message");
     if (text != null) {
@@ -99,7 +105,7 @@ public final class GrpcHeaders {
     return fields;
   }
 
-  /** An invalid escape stays as it is. */
+  /** Decodes percent escapes. An invalid escape is left unchanged. */
   private static String percentDecoded(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int at = 0;

@@ -13,17 +13,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The received data of a stream, from the prefix of a message on. It stays outside the heap until a
- * message is taken. The owner bounds it by the window that it grants.
+ * The received data of a stream, starting at the prefix of a message. It stays outside the heap
+ * until a message is taken. The owner bounds it by the window that it grants.
  */
 @OnLane("event loop of the connection")
 public final class MessageBuffer {
-  /** What precedes a message: whether it is compressed, and its length in four bytes. */
+  /** The size of a message's prefix: a compression flag and a four-byte length. */
   public static final int PREFIX_BYTES = 5;
 
   private final ByteBufAllocator allocator;
 
-  /** Null instead of empty. */
+  /** The data; null if there is none. */
   private @Nullable ByteBuf held;
 
   /** An empty buffer, which holds no memory. */
@@ -43,8 +43,8 @@ public final class MessageBuffer {
   }
 
   /**
-   * The message in {@code data}, if that is exactly one, not compressed, and nothing precedes it.
-   * Most frames are like that, and need not be added.
+   * Returns the message in {@code data} if that is exactly one uncompressed message and this buffer
+   * is empty; otherwise null. Most frames qualify, and need not be added.
    */
   public @Nullable Bytes bypass(Bytes data) {
     byte[] bytes = data.array();
@@ -73,7 +73,7 @@ public final class MessageBuffer {
     }
   }
 
-  /** Whether no message has begun. The methods about the first message need one. */
+  /** Whether no message has begun. The methods for the first message require a non-empty buffer. */
   public boolean isEmpty() {
     return held == null;
   }
@@ -103,7 +103,7 @@ public final class MessageBuffer {
     return Math.max(0, PREFIX_BYTES + length() - size());
   }
 
-  /** Makes room for the rest of the first message at once, instead of step by step. */
+  /** Allocates memory for the rest of the first message in one step. */
   public void reserve() {
     held().ensureWritable(Math.toIntExact(missing()));
   }
