@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The OpenAPI document of the HTTP interface: a file for the paths that people use, and the
- * gateway's paths with their messages as the declarations of etcd's API have them.
+ * The OpenAPI document of the HTTP API. A resource file describes the hand-written paths. The
+ * gateway's paths and messages are generated from the declarations of etcd's API.
  */
 final class ApiDescription {
   private static final String FILE = "openapi.json";
@@ -117,7 +117,7 @@ final class ApiDescription {
     return field.isRepeated() ? object("type", "array", "items", one) : one;
   }
 
-  /** An object of names and values in turn. */
+  /** Builds an object from alternating names and values. */
   private static JsonObject object(Object... members) {
     JsonObject object = new JsonObject();
     for (int i = 0; i < members.length; i += 2) {

@@ -11,8 +11,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * The error of a failed call, as HTTP clients get it: a refusal of the store, or one that only this
- * API knows.
+ * The error of a failed call, as HTTP clients receive it. It comes from the store or from this API.
  *
  * @param code the code that a gRPC client would get
  * @param message the text, which clients compare
@@ -47,10 +46,10 @@ record ApiError(Status.Code code, String message) {
   static final ApiError INTERNAL =
       new ApiError(Status.Code.INTERNAL, "cairn: internal error; the member's log has the details");
 
-  /** The text of the store for a request that is too large to be agreed on. */
+  /** The store's message for a request that is too large to be replicated. */
   private static final String REQUEST_TOO_LARGE = "etcdserver: request is too large";
 
-  /** How gRPC's text begins for a message that is longer than the server reads. */
+  /** The start of gRPC's error for a message that exceeds the server's limit. */
   private static final String MESSAGE_TOO_LARGE = "grpc: received message larger than max";
 
   private static final HttpResponseStatus CANCELLED =
@@ -68,7 +67,7 @@ record ApiError(Status.Code code, String message) {
         Status.Code.UNIMPLEMENTED, "unknown service " + method.substring(0, method.indexOf('/')));
   }
 
-  /** The body is not what the path wants. */
+  /** The request is not valid for its path. */
   static ApiError malformed(String why) {
     return new ApiError(Status.Code.INVALID_ARGUMENT, why);
   }
@@ -81,7 +80,7 @@ record ApiError(Status.Code code, String message) {
             .formatted(bytes, bytesMax));
   }
 
-  /** Sends it as a whole response of the gateway. */
+  /** Sends this error as a whole response of the gateway. */
   void send(HttpResponder response) {
     send(response, json(false));
   }
@@ -95,7 +94,7 @@ record ApiError(Status.Code code, String message) {
     response.send(httpStatus(), HttpResponder.JSON, json, more);
   }
 
-  /** Sends it as a line of text, for people, with the status that HTTP has for it. */
+  /** Sends this error as a line of plain text, with the matching HTTP status. */
   void sendText(HttpResponder response) {
     boolean tooLarge =
         equals(BODY_TOO_LARGE)
@@ -107,7 +106,7 @@ record ApiError(Status.Code code, String message) {
         EmptyHttpHeaders.INSTANCE);
   }
 
-  /** The error as a JSON object, which is or is not a part of a stream. */
+  /** The error as a JSON object; {@code isStreamed} selects the escaping that streams use. */
   String json(boolean isStreamed) {
     return "{\"code\":"
         + code.value()
@@ -116,7 +115,7 @@ record ApiError(Status.Code code, String message) {
         + "}";
   }
 
-  /** The status that stands for the code. */
+  /** The HTTP status for the gRPC code. */
   HttpResponseStatus httpStatus() {
     return switch (code) {
       case OK -> HttpResponseStatus.OK;

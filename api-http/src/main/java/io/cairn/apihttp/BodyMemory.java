@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory for the body of one request, which is charged to its connection.
  *
- * <p>As with gRPC, a large body also waits at its client until it is admitted, so that many large
- * requests are served in turn and not refused. A client that then stops sending loses its
- * reservation to the others that wait.
+ * <p>As with gRPC, a large body is not read until it is admitted, so that many large requests are
+ * served in turn and not refused. A client that then stops sending loses its reservation if other
+ * requests are queued.
  */
 @OnLane("event loop of the connection")
 final class BodyMemory {
@@ -34,13 +34,13 @@ final class BodyMemory {
   private @Nullable Future<?> nextCheck;
   private int size;
 
-  /** The size at the last check; -1 if the client was not allowed to go on then. */
+  /** The size at the last check; -1 if the body was waiting for admission then. */
   private int sizeSeen;
 
   /**
    * The memory for the body of {@code request}.
    *
-   * @param bytesMax the longest body that is accepted; one of unknown length counts as that
+   * @param bytesMax the longest body that is accepted; a body of unknown length reserves this much
    * @param refuse ends the request if there is no memory for it
    */
   BodyMemory(
@@ -75,7 +75,7 @@ final class BodyMemory {
     checkLater();
   }
 
-  /** Whether the body waits for admission, so that the client must not go on. */
+  /** Whether the body is waiting for admission, so that reading must stay paused. */
   boolean isAwaited() {
     return place != null && !place.isTaken();
   }
@@ -94,7 +94,7 @@ final class BodyMemory {
     }
   }
 
-  /** The whole body has arrived, and the caller charges the request that it makes of it. */
+  /** The whole body has arrived. The caller now charges the request that it decodes from it. */
   void complete() {
     charge.close();
     if (nextCheck != null) {
@@ -102,7 +102,7 @@ final class BodyMemory {
     }
   }
 
-  /** Nothing needs the body any more. */
+  /** Releases the charge and the reservation. */
   void release() {
     complete();
     GatewayServices.Place reserved = place;

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * The part of a value that a client wants (RFC 9110, section 14).
  *
  * @param from the first byte
- * @param to the byte behind the last
+ * @param to the byte after the last
  */
 record ByteRange(int from, int to) {
   private static final Pattern ONE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 
   /**
    * The part of {@code size} bytes that {@code request} asks for; null for all of them. A range
-   * that is malformed, or one of several, is ignored, as the RFC permits. It is empty if it begins
-   * behind the end.
+   * that is malformed, or one of several, is ignored, as the RFC permits. The range is empty if it
+   * begins after the end.
    *
-   * @param tag the present tag; a client that continues a value with another one gets all of it
+   * @param tag the current entity tag; a client that resumes with another tag gets the whole value
    */
   static @Nullable ByteRange of(HttpRequest request, int size, String tag) {
     Matcher range = ONE.matcher(request.headers().get(HttpHeaderNames.RANGE, ""));
@@ -47,7 +47,7 @@ record ByteRange(int from, int to) {
     return from == to;
   }
 
-  /** What the response says of it. */
+  /** The value of the {@code Content-Range} header. */
   String contentRange(int size) {
     return isEmpty() ? "bytes */" + size : "bytes " + from + "-" + (to - 1) + "/" + size;
   }

@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The console: a page whose scripts use the JSON gateway as any client does, so it can do what the
- * user may do that has logged in there.
+ * Serves the console. Its scripts use the JSON gateway like any other client, so it has the
+ * permissions of the user who is logged in.
  */
 final class ConsoleFiles {
   private static final String PAGE = "/console/";
   private static final Pattern FILE = Pattern.compile("[a-z]+\\.(?<type>css|js)");
 
   /**
-   * Scripts and styles come from here only, and no other page may frame this one. It asks other
-   * members at the addresses that they advertise.
+   * Scripts and styles load only from this origin, and no other page may frame the console. It
+   * connects to other members at their advertised addresses.
    */
   private static final HttpHeaders HEADERS =
       new DefaultHttpHeaders()
@@ -36,7 +36,7 @@ final class ConsoleFiles {
 
   private ConsoleFiles() {}
 
-  /** The endpoint for a path; null if it is none of the console. */
+  /** The endpoint for a path; null if the path is not part of the console. */
   static @Nullable Endpoint endpoint(String path) {
     if (path.equals("/console")) {
       return new GetEndpoint(ConsoleFiles::redirect);

@@ -20,7 +20,7 @@ final class DeferredExchange implements Exchange {
   private final MemoryCharge charge;
   private final Runnable stopWaiting;
 
-  /** The part of the body that was on its way when reading was paused. */
+  /** The part of the body that was in flight when reading was paused. */
   private final ByteBuf early = Unpooled.buffer(0);
 
   private boolean isBodyComplete;
@@ -56,7 +56,7 @@ final class DeferredExchange implements Exchange {
     }
     isBodyComplete = last;
     charge.set(early.writeBytes(part).capacity());
-    // After the body, reading goes on, so that the end of the connection is noticed.
+    // Reading continues after the body, so that a disconnect is noticed.
     response.read(last);
   }
 

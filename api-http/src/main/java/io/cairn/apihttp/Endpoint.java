@@ -3,13 +3,13 @@ package io.cairn.apihttp;
 
 import io.netty.handler.codec.http.HttpRequest;
 
-/** Answers requests for a path. */
+/** Serves the requests for a path. */
 @FunctionalInterface
 interface Endpoint {
   /**
-   * Begins to answer {@code request} by means of {@code response}, on the connection's event loop.
+   * Begins to serve {@code request} through {@code response}, on the connection's event loop.
    *
-   * @return what takes the body
+   * @return the receiver of the body
    */
   Exchange begin(HttpRequest request, HttpResponder response);
 }

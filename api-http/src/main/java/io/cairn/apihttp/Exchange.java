@@ -8,12 +8,12 @@ interface Exchange {
   /** A request whose body does not matter. */
   Exchange IGNORES_BODY = (part, last) -> {};
 
-  /** Takes a part of the body, which belongs to the caller. */
+  /** Receives a part of the body. The caller still owns the buffer. */
   void body(ByteBuf part, boolean last);
 
   /**
-   * Whether the response waits for what other clients do, perhaps for ever. It is given up when the
-   * client closes its sending side, because nothing else would show that the client has gone.
+   * Whether the response waits for other clients, perhaps forever. Such a request is cancelled when
+   * the client closes its sending side, because nothing else would show that it has disconnected.
    */
   default boolean awaitsOthers() {
     return false;
@@ -25,6 +25,6 @@ interface Exchange {
   /** The response has been written completely. */
   default void completed() {}
 
-  /** The connection has ended before that. */
+  /** The connection closed before the response was written completely. */
   default void cancelled() {}
 }

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Etcd's JSON gateway: a route for every call whose declaration names one. */
+/** etcd's JSON gateway: a route for every method whose declaration has an HTTP annotation. */
 final class Gateway {
   private static final String PREFIX = "/v3/";
   private static final String FORMER_PREFIX = "/v3beta/";
@@ -40,7 +40,7 @@ final class Gateway {
   private final GatewayServices services;
 
   /**
-   * A call that has a path.
+   * A method and its message types.
    *
    * @param method the full name of the method
    * @param type how many messages go in each direction
@@ -55,8 +55,8 @@ final class Gateway {
   }
 
   /**
-   * Initialized at the first use of the gateway. Reading the declarations holds an event loop for
-   * 50 ms, which the first health check of a member should not cost.
+   * Initialized at the first use of the gateway. Reading the declarations blocks an event loop for
+   * 50 ms, and a member's first health check should not pay for that.
    */
   private static final class Routes {
     static final Map<String, Route> BY_PATH =
@@ -75,7 +75,7 @@ final class Gateway {
     this.services = services;
   }
 
-  /** The calls by their paths. */
+  /** The routes by path. */
   static Map<String, Route> routes() {
     return Collections.unmodifiableMap(Routes.BY_PATH);
   }

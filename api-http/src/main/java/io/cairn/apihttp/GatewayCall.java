@@ -35,10 +35,10 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   /** Base64 and field names make a message longer in JSON. */
   private static final int JSON_PER_BYTE = 2;
 
-  /** How many requests of a stream may wait before reading pauses. */
+  /** The number of queued requests of a stream at which reading pauses. */
   private static final int WAITING_MAX = 16;
 
-  /** The objects of a waiting request, without its bytes. */
+  /** The memory for the objects of a queued request, without its bytes. */
   private static final int REQUEST_BYTES = 64;
 
   /** The calls that wait for other clients. */
@@ -56,7 +56,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     OPEN,
     /** No further request will be read. */
     ENDED,
-    /** The service has been told so. */
+    /** The service has been told that the input has ended. */
     HALF_CLOSED
   }
 
@@ -77,7 +77,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   private final long deadlineNanos;
   private Input input = Input.EMPTY;
   private int asked;
-  private boolean delivering = true; // Until the listener is known.
+  private boolean delivering = true; // Blocks delivery until the listener is set.
   private boolean closed;
   private boolean cancelled;
 
@@ -127,7 +127,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
       endBody();
     }
     if (hasInputEnded()) {
-      var _ = body.rest(); // As in etcd, what follows the one request is ignored.
+      var _ = body.rest(); // As in etcd, input after the one request is ignored.
       if (route.isStream() || awaitsOthers()) {
         // The call may never end, and its reservation would block the large requests of others.
         bodyMemory.release();
@@ -136,7 +136,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
         bodyMemory.complete();
       }
     } else if (body.size() == 0) {
-      bodyMemory.release(); // A stream may go on for ever, and its next requests may be small.
+      bodyMemory.release(); // A stream may never end, and its next requests may be small.
     } else {
       bodyMemory.grow(body.size(), body.capacity());
     }
@@ -185,7 +185,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     }
   }
 
-  /** Passes on the requests that the service has asked for. */
+  /** Delivers the requests that the service has asked for. */
   private void deliver() {
     if (delivering) {
       return;
@@ -220,7 +220,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
 
   @Override
   public void sendHeaders(Metadata headers) {
-    // They go out with the first message, because the status is not known before.
+    // The headers are sent with the first message, because the status is not known earlier.
   }
 
   @Override
@@ -271,7 +271,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     cancel(() -> output.refuse(error));
   }
 
-  /** Ends the call on this side. To the service, the client has gone. */
+  /** Ends the call on the server's side. The service sees it as a cancellation by the client. */
   private void cancel(Runnable lastOutput) {
     respond(() -> {
       closed = true;

@@ -11,19 +11,21 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the headers of an HTTP request say to the call that it stands for. */
+/** Translates the headers of an HTTP request for the gRPC call that it represents. */
 final class GatewayHeaders {
   /** Marks calls of the gateway, as etcd's does. */
   private static final Metadata.Key<String> ACCEPT = key("grpcgateway-accept");
 
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
-  /** The name of a WebSocket's protocol after which browsers send a token. */
+  /** The WebSocket subprotocol name after which browsers send a token. */
   static final String BEARER = "Bearer";
 
   private static final String METADATA_PREFIX = "grpc-metadata-";
 
-  /** Names that gRPC accepts; those of binary values end in {@code -bin}. */
+  /**
+   * The metadata names that gRPC accepts, except those of binary values, which end in {@code -bin}.
+   */
   private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+(?<!-bin)");
 
   private GatewayHeaders() {}
@@ -53,7 +55,7 @@ final class GatewayHeaders {
     return metadata;
   }
 
-  /** Browsers cannot set headers for a WebSocket, but they can name protocols. */
+  /** Browsers cannot set headers for a WebSocket, so they send the token as a subprotocol. */
   private static @Nullable String tokenOf(HttpHeaders headers) {
     String protocols = headers.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "");
     return protocols.startsWith(BEARER + ",")
@@ -62,8 +64,8 @@ final class GatewayHeaders {
   }
 
   /**
-   * The nanoseconds after which the client gives up, from {@code Grpc-Timeout}; 0 for never. As in
-   * etcd, a timeout of zero is no timeout, and a negative one has passed already.
+   * The timeout from {@code Grpc-Timeout} in nanoseconds; 0 for none. As in etcd, a timeout of zero
+   * is no timeout, and a negative one has passed already.
    *
    * @throws ApiError.Failure if the header is not a timeout
    */

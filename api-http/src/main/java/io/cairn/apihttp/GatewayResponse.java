@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class GatewayResponse {
-  /** After this many pieces, the other connections of the event loop have their turn. */
+  /** After this many pieces, the response yields to the other connections of the event loop. */
   private static final int PIECES_PER_TURN = 32;
 
   private static final HttpHeaders HEADERS =
@@ -46,13 +46,13 @@ final class GatewayResponse {
   /** The text of a unary call's response; null for a stream. */
   private final @Nullable ResponseJson single;
 
-  /** Whether the client has the beginning of a message, and not its end. */
+  /** Whether a message has been sent in part. */
   private boolean isInMessage;
 
   /** Whether {@link #write} is on the stack, or has queued itself on the event loop. */
   private boolean isWriting;
 
-  /** Ends the response after the parts; null while the call goes on. */
+  /** Ends the response after the queued parts; null while the call continues. */
   private @Nullable Runnable ending;
 
   /** A message of a stream, or some fields of a unary call's response. */
@@ -89,7 +89,7 @@ final class GatewayResponse {
   /**
    * Sends a message of a stream.
    *
-   * @return false if the stream cannot go on after it
+   * @return false if the stream must end after it
    * @throws ApiError.Failure if there is no memory for it
    */
   boolean addMessage(Reply message) {
@@ -113,7 +113,7 @@ final class GatewayResponse {
     return !isLast;
   }
 
-  /** Ends the response after what has been added. */
+  /** Ends the response after the queued messages. */
   void end() {
     endWith(() -> {
       response.beginStream(format.contentType(), STREAM_HEADERS);
@@ -130,12 +130,15 @@ final class GatewayResponse {
     }
   }
 
-  /** Ends the response with an error in the request, which etcd's gateway reports by itself. */
+  /**
+   * Ends the response with an error in the request, which etcd's gateway reports without the
+   * service.
+   */
   void refuse(ApiError error) {
     if (!response.hasBegun() && (single != null || parts.isEmpty())) {
       error.send(response);
     } else if (single != null) {
-      response.cutOff(); // The status has been sent, and the JSON has no place for an error.
+      response.cutOff(); // The status has been sent, and the JSON cannot carry an error.
     } else {
       endWith(() -> {
         response.write(Unpooled.wrappedBuffer(format.error(error).getBytes(UTF_8)), true);
@@ -144,7 +147,7 @@ final class GatewayResponse {
     }
   }
 
-  /** The client takes more. */
+  /** The client accepts more output. */
   void writable() {
     writeUnlessBusy();
     tellIfReady();
@@ -161,7 +164,7 @@ final class GatewayResponse {
     writeUnlessBusy();
   }
 
-  /** The slices of a reply would keep much larger blocks of the store in memory. */
+  /** Copies the reply, because its slices would keep much larger blocks of the store in memory. */
   private ByteBuf copyOf(Reply reply) {
     if (reply.size() <= HttpResponder.PIECE_BYTES) {
       return Unpooled.wrappedBuffer(reply.toByteArray());

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.function.Consumer;
 
 /**
- * A page that only {@code GET} asks for.
+ * An endpoint that accepts only {@code GET}.
  *
  * @param answer writes the response, now or later
  */

@@ -26,10 +26,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Health checks as etcd answers them: {@code /health}, {@code /livez} and {@code /readyz}, each
- * check also by itself.
+ * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. Each
+ * check of a probe also has its own path.
  *
- * <p>A check asks the store what a client would ask, without credentials. It passes with null, or
+ * <p>A check sends the store an ordinary request, without credentials. It passes with null, or
  * fails with the reason that the response names.
  *
  * <p>A member that is starting is alive and not ready. It may be recovering or waiting for a
@@ -48,7 +48,7 @@ final class HealthEndpoints {
   private final Map<String, Check> live = new LinkedHashMap<>();
   private final Map<String, Check> ready = new LinkedHashMap<>();
 
-  /** Completes with null, or with what is wrong. */
+  /** Completes with null, or with the reason for the failure. */
   private interface Check {
     CompletionStage<@Nullable String> run(StoreService store);
   }
@@ -140,7 +140,9 @@ final class HealthEndpoints {
     }
   }
 
-  /** Alarms, then a leader, then a read: the first that is wrong is the reason. */
+  /**
+   * Checks alarms, then the leader, then a read. The first failure is the reason in the response.
+   */
   private void health(List<String> excluded, boolean serializable, HttpResponder response) {
     GatewayServices services = startup.services();
     if (services == null) {

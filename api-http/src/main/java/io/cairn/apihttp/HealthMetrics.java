@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How health checks have ended, on all addresses together. */
+/** Counts the results of health checks, for all addresses together. */
 @ThreadSafe
 final class HealthMetrics implements MetricSource {
   private final LongAdder healthy = new LongAdder();
   private final LongAdder unhealthy = new LongAdder();
 
-  /** By probe and name, such as {@code readyz/linearizable_read}. */
+  /** The checks by probe and name, such as {@code readyz/linearizable_read}. */
   private final Map<String, Check> checks = new ConcurrentSkipListMap<>();
 
   private static final class Check {
@@ -23,7 +23,7 @@ final class HealthMetrics implements MetricSource {
     private final LongAdder passed = new LongAdder();
     private final LongAdder failed = new LongAdder();
 
-    // Written by any event loop, read by the lane that collects: the last one counts.
+    // The latest result. Any event loop writes it, and the metrics lane reads it.
     private volatile boolean passes;
 
     Check(String type, String name) {
@@ -32,12 +32,12 @@ final class HealthMetrics implements MetricSource {
     }
   }
 
-  /** {@code /health} was answered. */
+  /** Counts a response of {@code /health}. */
   void answered(boolean isHealthy) {
     (isHealthy ? healthy : unhealthy).increment();
   }
 
-  /** A check of the probe at {@code path} has ended. */
+  /** Counts the result of a check of the probe at {@code path}. */
   void checked(String path, String name, boolean passes) {
     String type = path.startsWith("/livez") ? "livez" : "readyz";
     Check check = checks.computeIfAbsent(type + "/" + name, _ -> new Check(type, name));

@@ -31,7 +31,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 final class Http1Response implements ResponseSink {
   /** The connection that the response belongs to. */
   interface Owner {
-    /** The operating system has taken the whole response. */
+    /** The operating system has accepted the whole response. */
     void written();
 
     /** Hands the connection over to a WebSocket, and returns its sink. */
@@ -42,7 +42,9 @@ final class Http1Response implements ResponseSink {
   private final SocketOutput output;
   private final Owner owner;
 
-  /** Clients of HTTP/1.0 do not know chunks. They detect the end by the connection closing. */
+  /**
+   * Whether the client supports chunks. HTTP/1.0 clients detect the end by the connection closing.
+   */
   private final boolean knowsChunks;
 
   private final HttpVersion version;

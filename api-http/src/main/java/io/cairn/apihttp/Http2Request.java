@@ -45,7 +45,7 @@ final class Http2Request implements Http2Stream.Listener, ResponseSink {
   private final Http2Stream stream;
   private final ServedRequest served;
 
-  /** The stream charges one piece of its queue; this is for the rest. */
+  /** Charges the queued output beyond the one piece that the stream charges itself. */
   private final MemoryCharge unsent;
 
   /** The length that the client has announced; -1 if it has not. */
@@ -125,7 +125,9 @@ final class Http2Request implements Http2Stream.Listener, ResponseSink {
     }
   }
 
-  /** The stream calls this while it writes the frames of its connection. */
+  /**
+   * Defers the event, because the stream calls this while it writes the frames of its connection.
+   */
   @Override
   public void writable() {
     served.response().execute(served::writable);

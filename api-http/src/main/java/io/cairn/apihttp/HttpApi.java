@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The store over HTTP/1.1 and HTTP/2, on the addresses of the gRPC transport. */
+/** Serves the store over HTTP/1.1 and HTTP/2, on the addresses of the gRPC transport. */
 @Singleton
 @ThreadSafe
 public final class HttpApi implements HttpFrontend {

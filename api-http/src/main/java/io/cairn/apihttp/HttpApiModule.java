@@ -13,7 +13,7 @@ public interface HttpApiModule {
   @Binds
   HttpFrontend bind(HttpApi api);
 
-  /** A distribution may choose settings of its own. */
+  /** A distribution may provide its own settings. */
   @BindsOptionalOf
   HttpSettings settings();
 }

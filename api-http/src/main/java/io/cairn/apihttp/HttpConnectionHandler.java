@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * ended</td></tr>
  * <tr><td>discarding</td><td>idle</td><td>the body has ended</td></tr>
  * <tr><td>any</td><td>ended</td><td>the last response has been written, a request is malformed, the
- * connection has become a WebSocket, or the client has gone</td></tr>
+ * connection has become a WebSocket, or the client has disconnected</td></tr>
  * </table>
  *
  * <p>Requests that arrive while responding wait here, and the socket is not read further. A client
@@ -75,7 +75,7 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
   private final HttpRouter router;
   private final SocketOutput output;
 
-  /** What has arrived after the request in flight. */
+  /** The input that has arrived after the request in flight. */
   private final ArrayDeque<HttpObject> pipelined = new ArrayDeque<>();
 
   private final MemoryCharge pipelinedCharge;
@@ -107,7 +107,7 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
     allowHalfClosure(context, true);
   }
 
-  /** Otherwise the connection ends as soon as the client closes its sending side. */
+  /** Without half closure, the connection ends as soon as the client closes its sending side. */
   private static void allowHalfClosure(ChannelHandlerContext context, boolean allowed) {
     var _ = context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, allowed);
   }
@@ -181,7 +181,10 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
     served.begin();
   }
 
-  /** The errors for which Go's server, and etcd with it, refuses a request whatever its path. */
+  /**
+   * The status with which Go's server, and therefore etcd, refuses this request on any path; null
+   * if it is valid.
+   */
   private static @Nullable HttpResponseStatus errorOf(HttpRequest request) {
     if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)
         && request.headers().getAll(HttpHeaderNames.HOST).size() != 1) {
@@ -197,7 +200,9 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
         : HttpResponseStatus.NOT_IMPLEMENTED;
   }
 
-  /** Path and query; a client that has been told to use a proxy sends a whole URL. */
+  /**
+   * The path and query of {@code uri}. A client that is configured for a proxy sends a whole URL.
+   */
   private static String pathOf(String uri) {
     int scheme = uri.startsWith("http://") || uri.startsWith("https://") ? uri.indexOf("//") : -1;
     if (scheme < 0) {
@@ -250,7 +255,7 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
     while (!pipelined.isEmpty() && state != State.RESPONDING) {
       HttpObject next = pipelined.remove();
       pipelinedCharge.add(-bytesOf(next));
-      readOn(context); // Before the request is taken, because it may pause reading.
+      readOn(context); // This comes first, because the request may pause reading.
       take(context, next);
     }
     closeIfAbandoned(context);
@@ -286,7 +291,7 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
   }
 
-  /** No further request is served. */
+  /** Stops serving requests, and cancels the one in flight. */
   private void end() {
     state = State.ENDED;
     pipelined.forEach(ReferenceCountUtil::release);
@@ -316,13 +321,16 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
   }
 
-  /** The client of a stream may send a further request at any time, or never. */
+  /**
+   * Whether the idle timeout applies. The client of a stream may send its next request at any time,
+   * or never.
+   */
   private boolean awaitsClient() {
     return inFlight == null
         || (state == State.RECEIVING && !inFlight.request.response().hasBegun());
   }
 
-  /** The server stops. A response in flight may end first. */
+  /** The server is stopping. A response in flight may finish first. */
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     if (state == State.IDLE) {
@@ -357,7 +365,7 @@ final class HttpConnectionHandler extends ChannelDuplexHandler {
       this.context = context;
     }
 
-    /** The endpoint may still be on the stack, so the connection goes on in a separate task. */
+    /** The endpoint may still be on the stack, so the connection continues in a separate task. */
     @Override
     public void written() {
       context

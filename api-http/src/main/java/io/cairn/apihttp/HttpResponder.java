@@ -49,7 +49,7 @@ final class HttpResponder implements ResponseClient {
   static final String JSON = "application/json";
   static final String TEXT = "text/plain; charset=utf-8";
 
-  /** The size of one write. The progress of a slow client is seen after each piece. */
+  /** The size of one write. The progress of a slow client is recorded after each piece. */
   static final int PIECE_BYTES = 64 * 1024;
 
   private enum State {
@@ -80,7 +80,7 @@ final class HttpResponder implements ResponseClient {
     this.log = log;
   }
 
-  /** Logs an exception of a connection, unless it only means that the client has gone. */
+  /** Logs an exception of a connection, unless it only means that the client has disconnected. */
   static void report(EventLog log, Throwable failure) {
     if (!Http2Handler.isOfNetwork(failure)) {
       StringWriter trace = new StringWriter();
@@ -93,7 +93,7 @@ final class HttpResponder implements ResponseClient {
     return channel.pipeline().get(SslHandler.class) != null;
   }
 
-  /** The connection, as the calls of the API see it. */
+  /** The attributes of the connection, for the calls of the API. */
   Attributes attributes() {
     return Attributes.newBuilder()
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
@@ -105,7 +105,7 @@ final class HttpResponder implements ResponseClient {
     return channel.alloc();
   }
 
-  /** The time of the clock that {@link #schedule} uses. */
+  /** The current time of the clock that {@link #schedule} uses. */
   long nanos() {
     return channel.eventLoop().ticker().nanoTime();
   }
@@ -141,7 +141,7 @@ final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Runs {@code action} on the event loop after a delay, unless it is cancelled before. */
+  /** Runs {@code action} on the event loop after a delay, unless it is cancelled first. */
   Future<?> schedule(Runnable action, long delayNanos) {
     return channel.eventLoop().schedule(() -> guard(action), delayNanos, TimeUnit.NANOSECONDS);
   }
@@ -174,14 +174,14 @@ final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Pauses or resumes reading the request. What is not read waits at the client. */
+  /** Pauses or resumes reading the request. Flow control then holds the client back. */
   void read(boolean on) {
     if (state != State.COMPLETE) {
       sink.read(on);
     }
   }
 
-  /** Whether the client takes more; otherwise output accumulates in memory. */
+  /** Whether the client accepts more output. Otherwise output accumulates in memory. */
   boolean isWritable() {
     return state != State.COMPLETE && sink.isWritable();
   }
@@ -191,7 +191,7 @@ final class HttpResponder implements ResponseClient {
     return state != State.PENDING;
   }
 
-  /** Whether nothing will be added to the response. The client may not have taken all of it. */
+  /** Whether nothing will be added to the response. The client may not have read all of it. */
   boolean isComplete() {
     return state == State.COMPLETE;
   }
@@ -212,7 +212,7 @@ final class HttpResponder implements ResponseClient {
     send(status, contentType, body, EmptyHttpHeaders.INSTANCE);
   }
 
-  /** Sends a whole response with further headers. */
+  /** Sends a whole response with additional headers. */
   void send(HttpResponseStatus status, String contentType, String body, HttpHeaders more) {
     send(status, contentType, body.getBytes(UTF_8), more);
   }
@@ -249,7 +249,7 @@ final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Gives the length of the next message of a stream, which is written in several pieces. */
+  /** Announces the length of the next message of a stream, which is written in several pieces. */
   void announce(long messageBytes) {
     sink.announce(messageBytes);
   }

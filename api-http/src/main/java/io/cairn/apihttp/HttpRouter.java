@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the endpoint for a request, after the checks that hold for all of them. */
+/** Finds the endpoint for a request, after the checks that apply to all requests. */
 final class HttpRouter {
   private static final Pattern SLASHES = Pattern.compile("//+");
 
-  /** The longest address that is redirected to. The headers of HTTP/2 have to fit into a frame. */
+  /** The longest redirect location. The headers of an HTTP/2 response must fit into one frame. */
   private static final int LOCATION_CHARS_MAX = 8000;
 
-  /** Knows some paths. */
+  /** Finds the endpoints for a set of paths. */
   @FunctionalInterface
   interface EndpointFinder {
-    /** The endpoint for a request; null if the path is not one of this finder. */
+    /** The endpoint for a request; null if this finder does not serve the path. */
     @Nullable Endpoint find(QueryStringDecoder uri);
   }
 
@@ -58,7 +58,7 @@ final class HttpRouter {
    */
   Exchange begin(HttpRequest request, HttpResponder response) {
     if (origins != null) {
-      // With TLS, the browser has checked by the certificate that it talks to the intended host.
+      // With TLS, the browser has verified the host by its certificate.
       if (!origins.allowsHost(request) && !response.isEncrypted()) {
         refuseHost(OriginPolicy.hostOf(request), response);
         return Exchange.IGNORES_BODY;
@@ -91,7 +91,7 @@ final class HttpRouter {
     return Exchange.IGNORES_BODY;
   }
 
-  /** Whether each percent sign is followed by two digits, as the endpoints expect. */
+  /** Whether each percent sign is followed by two hexadecimal digits, as the endpoints expect. */
   private static boolean isDecodable(QueryStringDecoder uri) {
     try {
       var _ = uri.path();
@@ -102,7 +102,10 @@ final class HttpRouter {
     }
   }
 
-  /** Scripts join an address that ends with a slash and a path that begins with one. */
+  /**
+   * Redirects a path with double slashes. Scripts produce them by joining an address that ends with
+   * a slash and a path that begins with one.
+   */
   private static void redirect(QueryStringDecoder uri, HttpResponder response) {
     String path = SLASHES.matcher(uri.rawPath()).replaceFirst("/");
     if (!path.startsWith(KeyEndpoints.KEY)) { // After that prefix, each slash belongs to the key.

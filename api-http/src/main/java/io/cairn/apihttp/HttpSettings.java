@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an operator chooses about HTTP.
+ * The operator's settings for HTTP.
  *
  * @param origins the other origins whose pages may use the store (CORS); with {@code *} among them,
  *     all may, unless {@code hosts} is restricted
  * @param hosts the values of the header {@code Host} that are served, or {@code *} among them for
- *     all; a page on another site cannot then reach the store through a name of its own
+ *     all; a page on another site cannot then reach the store by DNS rebinding
  * @param gateway whether the JSON gateway below {@code /v3/} is served
  * @param console whether the console is served, which needs the gateway
- * @param addresses addresses for HTTP clients only; if there are any, those of gRPC are for gRPC
+ * @param addresses addresses for HTTP clients only; if there are any, the gRPC addresses serve only
+ *     gRPC
  * @param healthAddresses addresses that serve nothing but health checks and metrics, without access
  *     control
  */
@@ -25,11 +26,11 @@ public record HttpSettings(
     boolean console,
     List<ListenAddress> addresses,
     List<ListenAddress> healthAddresses) {
-  /** As etcd does without options. */
+  /** The defaults, which match etcd's. */
   public static final HttpSettings DEFAULT =
       new HttpSettings(Set.of("*"), Set.of("*"), true, true, List.of(), List.of());
 
-  /** Copies the sets. */
+  /** Copies the collections. */
   public HttpSettings {
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The pages on which a server describes itself. */
+/** The endpoints that describe the server. */
 final class InformationEndpoints {
   private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
   private final StoreService store;
   private final boolean gateway;
 
-  /** Pages of a server with or without the JSON gateway. */
+  /** The endpoints of a server with or without the JSON gateway. */
   InformationEndpoints(StoreService store, boolean gateway) {
     this.store = store;
     this.gateway = gateway;
@@ -44,7 +44,7 @@ final class InformationEndpoints {
         ApiDescription.json(gateway ? Gateway.routes() : Map.of()));
   }
 
-  /** Which versions the server speaks. */
+  /** Sends the server, cluster and storage versions. */
   static void version(HttpResponder response) {
     Map<String, String> versions = new LinkedHashMap<>();
     versions.put("etcdserver", ApiVersion.SERVER);
@@ -53,7 +53,9 @@ final class InformationEndpoints {
     response.send(HttpResponseStatus.OK, HttpResponder.JSON, JSON.toJson(versions));
   }
 
-  /** The variables that etcd's own code publishes there, and the memory of this process. */
+  /**
+   * Sends the variables that etcd publishes at {@code /debug/vars}, and the memory of this process.
+   */
   private void variables(HttpResponder response) {
     response.when(
         store.maintenance().status(Caller.LOCAL),

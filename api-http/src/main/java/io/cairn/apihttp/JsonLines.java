@@ -4,7 +4,10 @@ package io.cairn.apihttp;
 import com.google.protobuf.Descriptors.Descriptor;
 import java.nio.ByteBuffer;
 
-/** Streams of etcd's JSON gateway: one object a line, a result or the error that ends them. */
+/**
+ * The stream format of etcd's JSON gateway. Each line is one object: a result, or the error that
+ * ends the stream.
+ */
 final class JsonLines implements StreamFormat {
   static final JsonLines FORMAT = new JsonLines();
 

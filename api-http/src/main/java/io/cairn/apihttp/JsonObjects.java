@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Splits a body into the JSON objects that follow each other in it, as they arrive.
+ * Splits a body into consecutive JSON objects, as they arrive.
  *
- * <p>It only finds where objects end; their parser decides whether they are well formed.
+ * <p>It only finds where objects end; the parser decides whether they are well formed.
  */
 final class JsonObjects {
   private static final byte[] NONE = {};
@@ -30,7 +30,7 @@ final class JsonObjects {
   }
 
   /**
-   * Takes the next part of the body.
+   * Consumes the next part of the body.
    *
    * @return false if an object is too large
    */
@@ -67,7 +67,7 @@ final class JsonObjects {
     return buffer.length;
   }
 
-  /** Removes the incomplete object; empty if there is none. */
+  /** Removes and returns the incomplete object; empty if there is none. */
   Bytes rest() {
     Bytes object = Bytes.of(buffer, 0, size);
     buffer = NONE;

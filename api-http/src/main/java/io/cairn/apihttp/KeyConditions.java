@@ -12,13 +12,11 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.Optional;
 
-/**
- * Under which condition a key may be changed: its entity tag is the revision that changed it last.
- */
+/** Conditional requests for keys. The entity tag of a key is its modification revision. */
 final class KeyConditions {
   private KeyConditions() {}
 
-  /** The tag of a key that was changed last at {@code revision}. */
+  /** The entity tag of a key that was last modified at {@code revision}. */
   static String tag(long revision) {
     return "\"" + revision + "\"";
   }
@@ -26,15 +24,15 @@ final class KeyConditions {
   /**
    * Checks the headers before the request does anything.
    *
-   * @throws ApiError.Failure if they name no condition
+   * @throws ApiError.Failure if a condition is malformed
    */
   static void check(HttpRequest request) {
     var _ = condition(request, ByteString.EMPTY);
   }
 
   /**
-   * A transaction that does {@code change} if the headers of {@code request} permit it, and reads
-   * the key if not.
+   * A transaction that applies {@code change} if the conditions of {@code request} hold, and
+   * otherwise reads the key.
    */
   static TxnRequest guard(HttpRequest request, ByteString key, RequestOp change) {
     TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(change);

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyEndpoints {
   private static final String LIST = "/kv";
 
-  /** The path of a key begins with this; the rest is the key, whatever it has. */
+  /**
+   * The prefix of a key's path. The rest of the path is the key, whatever characters it contains.
+   */
   static final String KEY = "/kv/";
 
   private final GatewayServices services;
@@ -74,7 +76,7 @@ final class KeyEndpoints {
   }
 
   private Exchange key(HttpRequest request, HttpResponder response) {
-    // Keys are bytes: each %XX is one, and so is each character of this charset.
+    // Keys are bytes. Each %XX is one byte, and so is each character of this charset.
     String path = new QueryStringDecoder(request.uri(), ISO_8859_1).path();
     ByteString key = ByteString.copyFrom(path.substring(KEY.length()), ISO_8859_1);
     return switch (request.method().name()) {
@@ -84,7 +86,7 @@ final class KeyEndpoints {
             ? KeyEvents.begin(gateway, query, request, response)
             : read(query.range(), request, response);
       }
-      // The same without the value, which the responder leaves out.
+      // HEAD reads like GET, and the responder omits the body.
       case "HEAD" -> read(KeyQuery.ofKey(request, key).range(), request, response);
       case "PUT" -> new KeyWrite(services, key, request, response);
       case "DELETE" -> delete(key, request, response);
@@ -109,14 +111,14 @@ final class KeyEndpoints {
             response.send(HttpResponseStatus.NOT_MODIFIED, "", new byte[0], headers);
             return;
           }
-          // A browser must take a value for what it is, whatever stands in it.
+          // A browser must not guess a type from the content of a value.
           headers.set("X-Content-Type-Options", "nosniff");
           sendValue(
               kv.getValue(), ByteRange.of(request, kv.getValue().size(), tag), headers, response);
         });
   }
 
-  /** Sends a value, or the part of it that the client wants. */
+  /** Sends a value, or the requested range of it. */
   private static void sendValue(
       ByteString value, @Nullable ByteRange range, HttpHeaders headers, HttpResponder response) {
     String type = value.isValidUtf8() ? HttpResponder.TEXT : "application/octet-stream";
@@ -169,7 +171,7 @@ final class KeyEndpoints {
         HttpResponseStatus.NOT_FOUND, "there is no such key", EmptyHttpHeaders.INSTANCE);
   }
 
-  /** The key has another revision than the client demanded. */
+  /** Reports that the key's revision does not satisfy the client's condition. */
   static void conditionFailed(HttpResponder response, TxnResponse failed) {
     RangeResponse present = failed.getResponses(0).getResponseRange();
     String text =
@@ -187,7 +189,7 @@ final class KeyEndpoints {
     return Exchange.IGNORES_BODY;
   }
 
-  /** Makes one call and answers with its response. */
+  /** Makes one call, and passes its response to {@code answer}. */
   private <T> Exchange run(
       HttpRequest request, HttpResponder response, Start<T> start, Consumer<T> answer) {
     StoreCalls calls = new StoreCalls(services, request, response);
@@ -195,7 +197,7 @@ final class KeyEndpoints {
     return new Exchange() {
       @Override
       public void body(ByteBuf part, boolean last) {
-        // These requests have none.
+        // These requests have no body.
       }
 
       @Override

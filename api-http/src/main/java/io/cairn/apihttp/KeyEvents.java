@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes of keys as server-sent events, which browsers and many tools understand.
  *
- * <p>The last event of a revision carries it as its id. A client that comes back names the id that
- * it saw last, and goes on after that revision. So that it misses nothing, it gets an id also
- * before the first event; and from time to time without any, or its id would be compacted.
+ * <p>The last event of a revision carries that revision as its id. A client that reconnects sends
+ * the last id that it saw, and resumes after that revision. It also gets an id before the first
+ * event, so that it misses nothing. While there are no events it gets ids periodically, so that its
+ * resume point is not compacted away.
  */
 final class KeyEvents implements StreamFormat {
   private static final String LAST_ID = "Last-Event-ID";
 
-  /** Whether the client asked for what happens from now on. */
+  /** Whether the watch starts at the current revision. */
   private final boolean fromNow;
 
   private KeyEvents(boolean fromNow) {
@@ -118,7 +119,7 @@ final class KeyEvents implements StreamFormat {
     return "id: " + revision + "\n";
   }
 
-  /** Neither JSON nor the store's texts hold line breaks. */
+  /** Formats an event. Neither JSON nor the store's error messages contain line breaks. */
   private static String event(String name, String data) {
     return "event: " + name + "\ndata: " + data + "\n\n";
   }

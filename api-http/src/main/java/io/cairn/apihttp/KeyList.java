@@ -14,7 +14,10 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Keys and values as JSON for people: text as text, other bytes as Base64 under another name. */
+/**
+ * Formats keys and values as readable JSON. Valid UTF-8 appears as a string, and other bytes as
+ * Base64 under another field name.
+ */
 final class KeyList {
   private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
@@ -26,7 +29,7 @@ final class KeyList {
     list.put("revision", page.getHeader().getRevision());
     list.put("keys", page.getKvsList().stream().map(KeyList::describe).toList());
     if (page.getMore()) {
-      // The pages of a list belong to one revision.
+      // All pages of a list are read at one revision.
       long revision =
           query.range().getRevision() > 0
               ? query.range().getRevision()

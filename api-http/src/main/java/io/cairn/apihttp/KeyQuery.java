@@ -16,13 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the query of a request below {@code /kv} asks for.
+ * The parsed query of a request below {@code /kv}.
  *
- * @param range the keys, all of them
- * @param prefix what the keys of a list begin with
- * @param after the last key of the page before, empty for the first page
- * @param limit how many keys a page has at most
- * @param watches whether changes are wanted instead of the present state
+ * @param range all requested keys, regardless of paging
+ * @param prefix the common prefix of the keys of a list
+ * @param after the last key of the previous page, empty for the first page
+ * @param limit the maximum number of keys on a page
+ * @param watches whether the client wants changes instead of the current state
  */
 record KeyQuery(
     RangeRequest range, ByteString prefix, ByteString after, long limit, boolean watches) {
@@ -34,7 +34,7 @@ record KeyQuery(
 
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(s|m|h|)");
 
-  /** One key. */
+  /** The query for one key. */
   static KeyQuery ofKey(HttpRequest request, ByteString key) {
     Map<String, List<String>> parameters = parameters(request);
     return new KeyQuery(
@@ -48,7 +48,7 @@ record KeyQuery(
         watches(parameters));
   }
 
-  /** The keys with a prefix. */
+  /** The query for the keys with a prefix. */
   static KeyQuery ofList(HttpRequest request) {
     Map<String, List<String>> parameters = parameters(request);
     ByteString prefix = bytes(parameters, "prefix");
@@ -65,7 +65,7 @@ record KeyQuery(
         watches(parameters));
   }
 
-  /** The part of the range that the page holds. */
+  /** The range request for this page. */
   RangeRequest page() {
     RangeRequest.Builder page = range.toBuilder().setLimit(limit);
     ByteString next = after.concat(ByteString.copyFrom(new byte[1]));
@@ -75,7 +75,7 @@ record KeyQuery(
     return page.build();
   }
 
-  /** The time to live that a write asks for, 0 for ever. */
+  /** The time to live that a write requests; 0 for none. */
   static long ttlSeconds(HttpRequest request) {
     List<String> ttl = parameters(request).get("ttl");
     if (ttl == null) {
@@ -114,7 +114,7 @@ record KeyQuery(
     return given == null ? absent : number(name, given.getFirst());
   }
 
-  /** The number that {@code name} was given. */
+  /** Parses {@code text}, the value of the parameter or header {@code name}. */
   static long number(String name, String text) {
     try {
       return Long.parseLong(text);

@@ -54,7 +54,7 @@ final class KeyWrite implements Exchange {
       memory.complete();
       response.when(write(), this::answer);
     } else {
-      memory.grow(value.size(), value.size() + value.size() / 2L); // The buffer grows by halves.
+      memory.grow(value.size(), value.size() + value.size() / 2L); // The buffer grows by 50%.
     }
   }
 
@@ -86,7 +86,7 @@ final class KeyWrite implements Exchange {
         TxnResponse.getDefaultInstance());
   }
 
-  /** Nothing hangs on the lease: should this fail, it ends by itself. */
+  /** Revokes a lease that has no key. If that fails, the lease expires by itself. */
   private void revoke(long lease) {
     var _ =
         calls.call(

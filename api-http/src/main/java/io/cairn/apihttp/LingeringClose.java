@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Input that reaches a closed socket resets the connection, and the client then loses what it
  * has not read yet. Many clients read only after they have sent their whole request. So this
- * handler shuts the output down, and discards input until the client closes, falls silent or runs
- * out of time.
+ * handler shuts the output down, and discards input until the client closes, stops sending or times
+ * out.
  */
 @OnLane("event loop of the connection")
 final class LingeringClose extends ChannelInboundHandlerAdapter {

@@ -22,8 +22,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the level of the log while the server runs, by etcd's request: {@code PUT
- * /config/local/log} with {@code {"Level":"DEBUG"}}. While users are switched on, only root may.
+ * Changes the log level at run time, with etcd's request: {@code PUT /config/local/log} with {@code
+ * {"Level":"DEBUG"}}. While authentication is enabled, only root may do that.
  */
 final class LogLevelEndpoint {
   private static final String PATH = "/config/local/log";

@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns long pages of {@code /kv} into JSON on a lane of their own: with many small keys that takes
- * so long that other clients of the event loop would notice.
+ * Converts long pages of {@code /kv} to JSON on a separate lane. With many small keys, the
+ * conversion would noticeably delay the other clients of the event loop.
  */
 @ThreadSafe
 final class LongTexts {
-  /** Below that, a text is made faster than it is handed over. */
+  /** Below this size, the conversion is faster than the handoff to the lane. */
   private static final long LONG_BYTES = 64 * 1024;
 
   private final Scheduler scheduler;
@@ -31,7 +31,7 @@ final class LongTexts {
   /**
    * Sends a whole response, at once or later.
    *
-   * @param bytes the size of the message of which {@code json} makes the text
+   * @param bytes the size of the message that {@code json} converts
    */
   void send(long bytes, HttpResponder response, HttpHeaders more, Supplier<String> json) {
     if (bytes < LONG_BYTES) {

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The information that etcd's port for members gives to every client over HTTP/1.1. */
+/** The endpoints that etcd serves on the peer port to any HTTP/1.1 client. */
 final class MemberEndpoints {
   private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 

@@ -4,7 +4,7 @@ package io.cairn.apihttp;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 
-/** The text of an encoded message, which is produced piece by piece as the client takes it. */
+/** The text of an encoded message, which is produced piece by piece as the client reads it. */
 @FunctionalInterface
 interface MessageText {
   /**

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The page {@code /metrics}. Values are collected on a lane, since engines may have to read. */
+/** Serves {@code /metrics}. Values are collected on a lane, because engines may block on reads. */
 @ThreadSafe
 final class MetricsEndpoint implements MetricSource {
   private static final HttpHeaders GZIP =
@@ -35,7 +35,10 @@ final class MetricsEndpoint implements MetricSource {
 
   private static final String HAS_LEADER = "etcd_server_has_leader";
 
-  /** Each scrape holds a page of memory, and clients that disconnect do not wait for theirs. */
+  /**
+   * The limit of concurrent scrapes. Each holds its response in memory, even after its client has
+   * disconnected.
+   */
   static final int SCRAPES_MAX = 64;
 
   private final MetricRegistry registry;
@@ -56,7 +59,7 @@ final class MetricsEndpoint implements MetricSource {
     registry.add(this);
   }
 
-  /** Where health checks are counted. */
+  /** The counters of health checks. */
   HealthMetrics health() {
     return health;
   }
@@ -117,7 +120,8 @@ final class MetricsEndpoint implements MetricSource {
                 "a part of the server could not be measured",
                 field("part", source.getClass().getName()),
                 field("error", failure.toString())));
-    // The kernel publishes it after recovery, and the alert for a missing leader needs it before.
+    // The kernel publishes this metric only after recovery, but the alert for a missing leader
+    // needs it earlier.
     if (isStarting && !text.has(HAS_LEADER)) {
       text.gauge(HAS_LEADER, "Whether or not a leader exists. 1 is existence, 0 is not.").add(0);
     }
@@ -129,7 +133,7 @@ final class MetricsEndpoint implements MetricSource {
     try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
       out.write(text);
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // Memory does not fail.
+      throw new UncheckedIOException(e); // Writing to memory does not fail.
     }
     return bytes.toByteArray();
   }

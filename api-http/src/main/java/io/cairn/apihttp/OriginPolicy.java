@@ -11,9 +11,9 @@ import java.util.Set;
 /**
  * Decides which web pages may use the store, by {@code --cors} and {@code --host-whitelist}.
  *
- * <p>The headers of CORS only keep a page from reading a response. A browser posts a form or opens
- * a WebSocket without asking, so the server has to refuse those. As in etcd, every page may do
- * everything while neither option is set.
+ * <p>CORS headers only keep a page from reading a response. A browser posts a form or opens a
+ * WebSocket without a preflight request, so the server has to refuse those. As in etcd, every page
+ * may do everything while neither option is set.
  */
 final class OriginPolicy {
   private static final String ANY = "*";
@@ -50,7 +50,8 @@ final class OriginPolicy {
     if (isOpen || origin == null || isListed(origin)) {
       return true;
     }
-    // The browser keeps the response from the page, because it has no Access-Control-Allow-Origin.
+    // The browser hides the response from the page, because the response has no
+    // Access-Control-Allow-Origin.
     boolean onlyReads =
         (request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD))
             && !headers.contains(HttpHeaderNames.UPGRADE);
@@ -61,7 +62,10 @@ final class OriginPolicy {
     return !origin.equals(ANY) && origins.contains(origin);
   }
 
-  /** A proxy may change the host and the scheme, so the browser's own verdict counts first. */
+  /**
+   * A proxy may change the host and the scheme, so the browser's {@code Sec-Fetch-Site} takes
+   * precedence.
+   */
   private static boolean isSameOrigin(String origin, HttpHeaders headers) {
     String site = headers.get("Sec-Fetch-Site");
     if (site != null) {

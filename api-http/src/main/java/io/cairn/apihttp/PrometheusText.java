@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Prometheus' text format, version 0.0.4, as etcd's library writes it: metrics by name, labels by
- * name, numbers in Go's form.
+ * Prometheus' text format, version 0.0.4, as etcd's library writes it: metrics and labels sorted by
+ * name, numbers in Go's format.
  *
- * <p>Prometheus' own Java library is no choice here. It appends {@code _total} to counters that
+ * <p>Prometheus' own Java library does not fit here. It appends {@code _total} to counters that
  * etcd names without it, and writes {@code 2.0} where scripts look for {@code 2}.
  */
 @OnLane("metrics")
@@ -20,7 +20,7 @@ final class PrometheusText implements MetricSink {
   static final String CONTENT_TYPE =
       "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-  /** Go writes powers of ten out from here on, and below {@link #EXPONENT_MIN}. */
+  /** Go omits the exponent if it is at least this and below {@link #EXPONENT_MIN}. */
   private static final int PLAIN_MIN = -4;
 
   private static final int EXPONENT_MIN = 6;
@@ -113,7 +113,7 @@ final class PrometheusText implements MetricSink {
     return text.replace("\\", "\\\\").replace("\n", "\\n");
   }
 
-  /** The shortest decimal that stands for {@code value}, as Go's verb {@code %g} writes it. */
+  /** The shortest decimal that represents {@code value}, as Go's verb {@code %g} writes it. */
   static String number(double value) {
     if (value == 0) {
       return "0";
@@ -136,7 +136,7 @@ final class PrometheusText implements MetricSink {
             Math.abs(exponent));
   }
 
-  /** All that was taken. */
+  /** All collected metrics in the text format. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

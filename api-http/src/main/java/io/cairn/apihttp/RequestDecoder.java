@@ -13,26 +13,29 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
 import java.util.List;
 
-/** Netty's decoder of HTTP/1.1 requests, which also charges what it holds to the connection. */
+/** Netty's decoder of HTTP/1.1 requests, which also charges its buffers to the connection. */
 @OnLane("event loop of the connection")
 final class RequestDecoder extends HttpRequestDecoder {
-  /** All headers of a request together, as for gRPC; tokens can be long. */
+  /** The limit for all headers of a request together, as for gRPC. Tokens can be long. */
   private static final int HEADER_BYTES_MAX = 64 * 1024;
 
-  /** The request line, which may contain a key. */
+  /** The limit of the request line, which may contain a key. */
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
-  /** The number of headers. Short ones take forty times their length in memory. */
+  /** The limit on the number of headers. Short ones take forty times their length in memory. */
   static final int FIELDS_MAX = 1000;
 
   private final MemoryCharge charge;
 
-  /** The bytes and the headers of the incomplete head or trailers. */
+  /** The byte count and the header count of the incomplete head or trailers. */
   private int headBytes;
 
   private int fields;
 
-  /** The decoder's line buffer never shrinks. It is at most twice as long as the longest head. */
+  /**
+   * The longest head so far. The decoder's line buffer never shrinks, and is at most twice this
+   * long.
+   */
   private int headBytesMax;
 
   RequestDecoder(MemoryCharge charge) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Protobuf's JSON library is not used for two reasons. It builds a tree that takes a hundred
  * times the memory of the JSON, before any limit can be checked; the encoded message is never much
- * longer than its JSON. It also accepts JSON that the library for Go refuses, and etcd with it: a
+ * longer than its JSON. It also accepts JSON that the Go library, and therefore etcd, refuses: a
  * number in place of bytes, names without quotation marks, a duplicate field.
  */
 final class RequestJson {
@@ -52,7 +52,7 @@ final class RequestJson {
   /** The digits of the largest 64-bit number. */
   private static final int DIGITS_MAX = 20;
 
-  /** The longest number that is parsed, and the most that an error quotes of a value. */
+  /** The longest number that is parsed, and the longest part of a value that an error quotes. */
   private static final int NUMBER_CHARS_MAX = 64;
 
   private final JsonReader json;
@@ -67,9 +67,9 @@ final class RequestJson {
   }
 
   /**
-   * The message of {@code type} that {@code object} stands for.
+   * Encodes {@code object} as a message of {@code type}.
    *
-   * @throws IOException saying what is wrong
+   * @throws IOException with a message that describes the error
    */
   static Bytes encode(Bytes object, Descriptor type) throws IOException {
     RequestJson request = new RequestJson(object);
@@ -200,7 +200,7 @@ final class RequestJson {
     out.writeByte((int) rest);
   }
 
-  /** Either alphabet, with or without padding and line breaks. */
+  /** Reads Base64 in either alphabet, with or without padding and line breaks. */
   private byte[] readBase64(FieldDescriptor field) throws IOException {
     require(JsonToken.STRING, field);
     String text = json.nextString().replace("\n", "").replace("\r", "");
@@ -222,7 +222,7 @@ final class RequestJson {
     return text.getBytes(UTF_8);
   }
 
-  /** A number or a string, in any notation whose value is an integer of this size. */
+  /** Reads a number or a string, in any notation whose value is an integer of this size. */
   private long readInteger(FieldDescriptor field, int bits, boolean isSigned) throws IOException {
     if (json.peek() != JsonToken.STRING) {
       require(JsonToken.NUMBER, field);

@@ -60,7 +60,7 @@ final class ResponseJson {
   }
 
   /**
-   * The text of the message's next fields. The text of the fields before them must be complete.
+   * The text of the message's next fields. The text of the previous fields must be complete.
    *
    * @param isLast whether the message ends with them
    */

@@ -9,8 +9,8 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * Carries one response to its client: over HTTP/1.1, HTTP/2 or a WebSocket. It takes over the
- * buffers that it is given, and charges them to the connection until the network has taken them.
+ * Carries one response to its client: over HTTP/1.1, HTTP/2 or a WebSocket. It owns the buffers
+ * that it is given, and charges them to the connection until they are sent.
  */
 @OnLane("event loop of the connection")
 interface ResponseSink extends ResponseClient {
@@ -20,7 +20,7 @@ interface ResponseSink extends ResponseClient {
   /** Begins a response of unknown length. */
   void begin(HttpResponseStatus status, HttpHeaders headers);
 
-  /** Gives the length of the next message, which is written in several pieces. */
+  /** Announces the length of the next message, which is written in several pieces. */
   default void announce(long messageBytes) {}
 
   /** Sends a piece of a response that has begun. */
@@ -29,10 +29,10 @@ interface ResponseSink extends ResponseClient {
   /** Ends a response that has begun. */
   void end();
 
-  /** Whether the client takes more; otherwise output accumulates in memory. */
+  /** Whether the client accepts more output. Otherwise output accumulates in memory. */
   boolean isWritable();
 
-  /** Pauses or resumes reading the request. What is not read waits at the client. */
+  /** Pauses or resumes reading the request. Flow control then holds the client back. */
   void read(boolean on);
 
   /**

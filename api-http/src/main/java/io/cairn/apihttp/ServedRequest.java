@@ -10,10 +10,10 @@ import java.util.Map;
 /** Connects one request, in any version of HTTP, with the endpoint that the router finds for it. */
 @OnLane("event loop of the connection")
 final class ServedRequest implements Exchange {
-  /** The objects of a request, its response and its call, without the headers. */
+  /** The memory for the objects of a request, its response and its call, without the headers. */
   private static final int REQUEST_BYTES = 1024;
 
-  /** The objects of one header, without its characters. */
+  /** The memory for the objects of one header, without its characters. */
   static final int FIELD_BYTES = 128;
 
   private final HttpRouter router;

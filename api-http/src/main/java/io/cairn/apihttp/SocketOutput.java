@@ -11,7 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.socket.DuplexChannel;
 
-/** Writes to the socket of an HTTP/1.1 connection, and charges what the socket has not taken. */
+/** Writes to the socket of an HTTP/1.1 connection, and charges the unsent bytes. */
 @OnLane("event loop of the connection")
 final class SocketOutput implements ResponseClient {
   private final Channel channel;
@@ -23,7 +23,10 @@ final class SocketOutput implements ResponseClient {
     this.unsent = ConnectionMemory.of(channel).newCharge();
   }
 
-  /** Pauses or resumes reading. Netty's epoll transport fails if that is done after the input. */
+  /**
+   * Pauses or resumes reading. Netty's epoll transport fails if that is done after the input has
+   * been shut down.
+   */
   static void read(Channel channel, boolean on) {
     if (!(channel instanceof DuplexChannel socket && socket.isInputShutdown())) {
       var _ = channel.config().setAutoRead(on);

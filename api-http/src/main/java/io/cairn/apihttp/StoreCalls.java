@@ -24,12 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of the API that one HTTP request leads to, in the name of its client. Each has one
- * request and one response.
+ * The API calls that one HTTP request makes on behalf of its client. Each has one request and one
+ * response.
  */
 @OnLane("event loop of the connection")
 final class StoreCalls {
-  /** A response is in memory several times here: encoded, parsed, and as text. */
+  /**
+   * The limit of a response, which is in memory several times here: encoded, parsed, and as text.
+   */
   private static final int RESPONSE_BYTES_MAX = 8 << 20;
 
   private final GatewayServices services;
@@ -52,7 +54,9 @@ final class StoreCalls {
     this.attributes = response.attributes();
   }
 
-  /** Every value that can be put can also be read. */
+  /**
+   * The limit is at least the largest request, so that every value that can be written can be read.
+   */
   private int responseBytesMax() {
     return Math.max(RESPONSE_BYTES_MAX, services.messageBytesMax());
   }
@@ -86,7 +90,7 @@ final class StoreCalls {
     answered.clear();
   }
 
-  /** The client has gone: no call needs to go on. */
+  /** The client has disconnected: cancels the calls in flight. */
   void cancel() {
     List.copyOf(running).forEach(Call::cancel);
     complete();
@@ -127,7 +131,7 @@ final class StoreCalls {
 
     @Override
     public void sendHeaders(Metadata headers) {
-      // Nothing in them is for the client.
+      // The headers contain nothing for the client.
     }
 
     @Override

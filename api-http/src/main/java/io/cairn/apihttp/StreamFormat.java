@@ -5,9 +5,9 @@ import com.google.protobuf.Descriptors.Descriptor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The form in which the messages of a streaming call are written into one response. */
+/** The format in which the messages of a streaming call are written into one response. */
 interface StreamFormat {
-  /** The type of the response. */
+  /** The content type of the response. */
   String contentType();
 
   /** The text of an encoded message of {@code type}. */
@@ -16,9 +16,9 @@ interface StreamFormat {
   /** The text of an error that ends the stream. */
   String error(ApiError error);
 
-  /** The body, in JSON, of a response that has an error before its first message. */
+  /** The JSON body of a response that fails before its first message. */
   String refusal(ApiError error);
 
-  /** Whether nothing can follow {@code message}, although the call itself goes on. */
+  /** Whether nothing can follow {@code message}, although the call itself continues. */
   boolean isLast(ByteBuffer message) throws IOException;
 }

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Carries one call over a WebSocket. Incoming messages are the parts of the request's body. Each
  * message of the response is a text message, and the WebSocket closes after the last one.
  *
- * <p>A silent client is pinged, and cut off if it does not respond.
+ * <p>A silent client is pinged, and disconnected if it does not respond.
  */
 @OnLane("event loop of the connection")
 final class WebSocketHandler extends SimpleChannelInboundHandler<Object> implements ResponseSink {
@@ -151,7 +151,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    // The decoder has told a client that violates the protocol about its error.
+    // The decoder has already reported a protocol violation to the client.
     if (!(cause instanceof CorruptedWebSocketFrameException)) {
       HttpResponder.report(log, cause);
     }

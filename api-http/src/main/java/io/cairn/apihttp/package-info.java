@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The store over HTTP/1.1 and HTTP/2: etcd's JSON gateway, health checks and the pages that tools
- * ask for, on the addresses of the gRPC transport.
+ * The store over HTTP/1.1 and HTTP/2: etcd's JSON gateway, health checks and the endpoints that
+ * tools use, on the addresses of the gRPC transport.
  *
  * <p>{@code HttpConnectionHandler} serves a connection of HTTP/1.1, and {@code Http2Request} a
  * stream of HTTP/2. Both pass requests to {@code HttpRouter}, whose endpoints know neither version.
  * {@code GatewayCall} is the endpoint for the routes of the API, and runs the same calls that gRPC
- * clients make. The routes come from the annotations in the protocol's files.
+ * clients make. The routes come from the annotations in the {@code .proto} files.
  *
- * <p>It decides nothing that the store could decide. Start reading at {@code HttpApi}.
+ * <p>This package leaves every decision to the store that the store can make. Start reading at
+ * {@code HttpApi}.
  */
 @NullMarked
 package io.cairn.apihttp;
