@@ -64,7 +64,9 @@ final class ApiSelector implements Endpoint.Server {
     }
   }
 
-  /** Null if the request goes to gRPC, which refuses other content types by itself. */
+  /**
+   * The frontend for a request; null if it goes to gRPC, which refuses other content types itself.
+   */
   private HttpFrontend.@Nullable Requests frontendFor(List<HeaderField> headers) {
     String type = HeaderField.find(headers, "content-type");
     return apis.hasGrpc && type != null && RequestHeaders.isGrpc(type) ? null : apis.frontend;

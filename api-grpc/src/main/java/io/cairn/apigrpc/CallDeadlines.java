@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends the calls of a connection whose deadlines have passed.
  *
- * <p>Nearly every call has a deadline, and ends long before it. So the calls are in an unordered
- * list, and one timer waits for the earliest deadline that it has seen. With timeouts of five
- * seconds the list is searched every five seconds, and a call costs no timer of its own.
+ * <p>Nearly every call has a deadline, and ends long before it. The calls are therefore kept in an
+ * unordered list, and one timer waits for the earliest deadline seen. With timeouts of five seconds
+ * the list is scanned every five seconds, and no call needs its own timer.
  */
 @OnLane("event loop of the connection")
 final class CallDeadlines {
-  /** The least time between two searches, and so the most by which a call ends late. */
+  /** The minimum time between two scans, and therefore the most that a call can end late. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final EventExecutor loop;
 
-  /** The head of a ring; not a deadline itself. */
+  /** The sentinel of a circular list; it is not a deadline. */
   private final Entry all = new Entry(0, () -> {});
 
   private @Nullable Future<?> timer;
@@ -33,7 +33,7 @@ final class CallDeadlines {
     this.loop = loop;
   }
 
-  /** Runs {@code expire} after {@code timeoutNanos}, unless the result is removed before. */
+  /** Runs {@code expire} after {@code timeoutNanos}, unless the result is removed first. */
   Entry add(long timeoutNanos, Runnable expire) {
     long now = loop.ticker().nanoTime();
     Entry entry = new Entry(now + timeoutNanos, expire);

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What all calls of a transport share: limits, the log, and the streams that wait for news. */
+/** The state that all calls of a transport share: limits, the log, and the open-ended streams. */
 @ThreadSafe
 final class CallEnvironment {
 
@@ -28,10 +28,10 @@ final class CallEnvironment {
   private final CallMetrics metrics;
   private final RequestTracer tracer;
 
-  /** The open streams that would never end by themselves; their order is of no importance. */
+  /** The open streams that never end by themselves, in no particular order. */
   private final Set<EndlessCall> endless = ConcurrentHashMap.newKeySet();
 
-  /** Written by the thread that drains, read by each new stream after it has been added above. */
+  /** Written by the thread that drains, read by each new stream after it has been registered. */
   private volatile boolean draining;
 
   CallEnvironment(
@@ -56,17 +56,17 @@ final class CallEnvironment {
     return messageBytesMax;
   }
 
-  /** The room for large requests. */
+  /** The memory limit for large requests. */
   RequestMemoryLimiter requests() {
     return requests;
   }
 
-  /** The room for large answers. */
+  /** The memory limit for large responses. */
   ResponseMemoryLimiter responses() {
     return responses;
   }
 
-  /** The room for what watch streams send. */
+  /** The memory limit for the output of watch streams. */
   WatchMemoryLimiter watches() {
     return watches;
   }
@@ -76,12 +76,14 @@ final class CallEnvironment {
     return metrics;
   }
 
-  /** Follows calls, if the operator wants that. */
+  /** Traces calls, if tracing is enabled. */
   RequestTracer tracer() {
     return tracer;
   }
 
-  /** The status for a failure; what is not a refusal is a mistake of ours and goes to the log. */
+  /**
+   * The status for a failure. A failure that is not a refusal is an internal error, and is logged.
+   */
   Status statusOf(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -104,7 +106,7 @@ final class CallEnvironment {
     return StatusMapping.of(reason);
   }
 
-  /** Writes a mistake of ours to the log. */
+  /** Logs an internal error. */
   void report(Throwable failure) {
     StringWriter trace = new StringWriter();
     failure.printStackTrace(new PrintWriter(trace));
@@ -119,18 +121,18 @@ final class CallEnvironment {
     }
   }
 
-  /** Forgets a stream. */
+  /** Unregisters a stream. */
   void closed(EndlessCall call) {
     endless.remove(call);
   }
 
-  /** Tells all open streams, and those that still open, to come to an end. */
+  /** Tells all open streams, and any that open later, to end. */
   void drain() {
     draining = true;
     endless.forEach(EndlessCall::drain);
   }
 
-  /** A stream that ends only when one side wants it to. */
+  /** A stream that stays open until one side ends it. */
   interface EndlessCall {
     /** Ends the stream soon. Any thread. */
     void drain();

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What clients call, under the names that Prometheus' middleware for gRPC gives it. */
+/** Metrics of clients' calls, under the names that Prometheus' middleware for gRPC uses. */
 @ThreadSafe
 final class CallMetrics implements MetricSource {
   private static final double[] DURATION_BOUNDS = {
     0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
   };
 
-  /** The streams whose failures etcd counts, and what it calls them. */
+  /** The streams whose failures etcd counts, with their label values. */
   private static final Map<String, String> STREAMS =
       Map.of(
           "etcdserverpb.Watch/Watch", "watch",
@@ -32,19 +32,19 @@ final class CallMetrics implements MetricSource {
   private final ClientVersions clients = new ClientVersions();
   private final WatchMetrics watches = new WatchMetrics();
 
-  /** By full name. */
+  /** The counters of each method, by its full name. */
   private final Map<String, MethodMetrics> methods = new ConcurrentSkipListMap<>();
 
   /**
    * Counts calls.
    *
-   * @param withDurations whether it is also measured how long they take
+   * @param withDurations whether their durations are also measured
    */
   CallMetrics(boolean withDurations) {
     this.withDurations = withDurations;
   }
 
-  /** The counters of a method, which are the same for every caller that asks. */
+  /** The counters of a method. Every caller gets the same instance. */
   MethodMetrics of(String service, String method, MethodType type) {
     return methods.computeIfAbsent(
         service + "/" + method,
@@ -57,12 +57,12 @@ final class CallMetrics implements MetricSource {
                 traffic));
   }
 
-  /** Counts calls by the version that clients name. */
+  /** Counts calls by the API version that clients send. */
   ClientVersions clients() {
     return clients;
   }
 
-  /** Measures what watch streams send. */
+  /** Measures the output of watch streams. */
   WatchMetrics watches() {
     return watches;
   }

@@ -18,7 +18,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Function;
 
-/** Accepts clients: up to their limit, and with the security that each address requires. */
+/** Accepts client connections up to their limit, with the security that each address requires. */
 final class ClientListener {
   private static final int BACKLOG = 1024;
 

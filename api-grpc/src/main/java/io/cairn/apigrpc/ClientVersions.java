@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts calls by the API version that clients send. */
 @ThreadSafe
 final class ClientVersions {
-  /** Clients may send any text. Further versions beyond this number count as {@link #OTHER}. */
+  /** Clients may send any string. Further versions beyond this number count as {@link #OTHER}. */
   private static final int VERSIONS_MAX = 32;
 
   private static final byte[] UNKNOWN = "unknown".getBytes(UTF_8);
@@ -30,7 +30,7 @@ final class ClientVersions {
 
   private final Version other = new Version(OTHER);
 
-  // Replaced under the lock, never changed: calls read it without the lock.
+  // The array is replaced under the lock and never modified, so calls read it without the lock.
   private volatile Version[] versions = {new Version(UNKNOWN)};
 
   /** Counts a call of a client that sent {@code version}, or none. */

@@ -33,7 +33,7 @@ final class ConnectionLimiter {
 
   private static final long SWEEP_MILLIS = 250;
 
-  /** One sweep closes at most this part of the connections. */
+  /** One sweep closes at most the number of connections divided by this. */
   private static final int SWEEP_DIVISOR = 16;
 
   private final int connectionsMax;

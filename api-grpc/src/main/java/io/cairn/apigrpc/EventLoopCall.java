@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call of a client, from its headers to its trailers.
  *
- * <p>Everything happens on the event loop of the connection. What comes from elsewhere is left in a
- * field of the call, which then goes through the {@link LoopQueue} and continues in {@link
+ * <p>Everything happens on the event loop of the connection. Another thread stores its result in a
+ * field of the call. The call then goes through the {@link LoopQueue} and continues in {@link
  * #takeDelivery}.
  *
- * <p>Whatever is thrown here, an error too, ends this call with a status and a trace in the log,
- * and nothing else: the loop and its other calls go on.
+ * <p>Any exception or error thrown here ends only this call, with a status and a stack trace in the
+ * log. The loop and its other calls continue.
  */
 @OnLane("event loop of the connection")
 abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Caller.Call {
 
-  /** Stands in the place of actions once the call has ended. */
+  /** Replaces the list of actions once the call has ended. */
   private static final EndAction ENDED = new EndAction(() -> {}, null);
 
   final ServerCall<Bytes, Reply> call;
@@ -43,7 +43,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   final Caller caller;
   private final MemoryAccount memory;
 
-  /** Belongs to the queue. */
+  /** The link of the {@link LoopQueue}, which owns this field. */
   @Nullable EventLoopCall nextInQueue;
 
   /**
@@ -54,23 +54,23 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   private final AtomicReference<@Nullable EndAction> endActions = new AtomicReference<>();
 
   /**
-   * The memory that the response takes, once a thread has opened the account. Written under the
-   * call's lock by any thread. The loop that ends the call reads it after it has set {@link
-   * #ENDED}; the thread that opens the account checks for {@link #ENDED} afterwards. So one of the
-   * two closes it.
+   * The memory reservation of the response; null until a thread opens it. Written under the call's
+   * lock by any thread. The loop that ends the call reads it after it has set {@link #ENDED}; the
+   * thread that opens the account checks for {@link #ENDED} afterwards. So one of the two closes
+   * it.
    */
   private volatile ResponseMemoryLimiter.@Nullable Account account;
 
   private final MethodMetrics metrics;
   private final long begunNanos;
 
-  /** Null unless the request is followed. */
+  /** Null unless the request is traced. */
   final @Nullable TracedRequest traced;
 
   private boolean closed;
   private boolean headersSent;
 
-  /** Of a large response that is being sent. */
+  /** Detects a stalled client while a large response is being sent. */
   private @Nullable StalledClientCheck stalledCheck;
 
   EventLoopCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {
@@ -93,39 +93,39 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
             : null;
   }
 
-  /** Takes the next request message; {@link #isClosed} is false. */
+  /** Receives the next request message; {@link #isClosed} is false. */
   abstract void receive(Bytes message);
 
   /**
-   * Takes over the place that the request holds or waits for. The call releases it when the call
-   * has ended and no component needs the request any more.
+   * Takes ownership of the request's memory reservation, which may still be queued. The call
+   * releases it when the call has ended and no component needs the request any more.
    *
-   * @return false if the call needs nothing of a request that it has received
+   * @return false if the call does not need the reservation after it has received the request
    */
   boolean hold(RequestMemoryLimiter.Place place) {
     return false;
   }
 
-  /** The client will say no more. */
+  /** The client will send no more messages. */
   abstract void halfClosed();
 
   /**
-   * Takes over what another thread has left in the call's fields before it added the call to the
-   * queue. Until then those fields belong to that thread. Called even if the call has ended
-   * meanwhile, so that what has come can be released.
+   * Picks up the results that another thread stored in the call's fields before it queued the call.
+   * Until then those fields belong to that thread. This is called even if the call has ended
+   * meanwhile, so that the results can be released.
    */
   abstract void takeDelivery();
 
-  /** Does what can be done now; {@link #isClosed} is false. */
+  /** Makes as much progress as is possible now; {@link #isClosed} is false. */
   abstract void proceed();
 
-  /** Releases what the call holds in the store. Called once, whatever ended it. */
+  /** Releases the call's resources in the store. It is called once, however the call ended. */
   abstract void release();
 
   /**
    * Sets {@code charge} to {@code bytes}.
    *
-   * @throws StoreException if the connection may not have that memory
+   * @throws StoreException if the connection is refused that memory
    */
   static void require(MemoryCharge charge, long bytes) {
     if (!charge.trySet(bytes)) {
@@ -133,7 +133,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     }
   }
 
-  /** Whether the call has been answered completely or has gone. */
+  /** Whether the call has completed or has been cancelled. */
   final boolean isClosed() {
     return closed;
   }
@@ -159,12 +159,12 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     }
   }
 
-  /** Ends the call after everything has been said. */
+  /** Ends the call successfully, after its last message. */
   final void closeOk() {
     close(Status.OK);
   }
 
-  /** Ends the call as {@code failure} demands. */
+  /** Ends the call with the status for {@code failure}. */
   final void fail(Throwable failure) {
     Status status = statusOf(failure);
     try {
@@ -175,7 +175,8 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   }
 
   /**
-   * Runs a step of the call that comes from elsewhere than its stream or the queue; on the loop.
+   * Runs, on the loop, a step that comes from neither the stream nor the queue. An exception fails
+   * the call.
    */
   final void run(Runnable step) {
     try {
@@ -186,8 +187,9 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   }
 
   /**
-   * A part of a large response has been sent: from now on {@code client} may keep the memory only
-   * while it takes more, or while no other call needs it.
+   * Starts the check for a stalled client, after a part of a large response has been sent. From now
+   * on {@code client} keeps the memory only while it reads, or while no other call needs the
+   * memory.
    */
   final void checkThatTakes(ResponseClient client) {
     if (stalledCheck == null && !ended()) {
@@ -201,10 +203,13 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     }
   }
 
-  /** Ends the call because others need the memory of what {@code client} does not take. */
+  /**
+   * Ends the call, because other calls need the memory of the response that {@code client} does not
+   * read.
+   */
   final void cutOff(ResponseClient client) {
     run(() -> close(StatusMapping.of(new Reason.ResponsesExhausted())));
-    // A status alone would wait in memory behind the response.
+    // A status alone would be queued after the response, which would stay in memory.
     loop.execute(client::cutOff);
     account().end();
   }
@@ -214,7 +219,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     return environment.statusOf(failure);
   }
 
-  /** Sends {@code reply} if it can be sent at all; otherwise ends the call. */
+  /** Sends {@code reply}, or ends the call if the reply is too large for gRPC. */
   final boolean send(Reply reply) {
     if (reply.size() > Integer.MAX_VALUE) {
       close(StatusMapping.replyTooLarge(reply.size()));
@@ -226,7 +231,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     return true;
   }
 
-  /** Counts a message that leaves, by whatever way. */
+  /** Counts a sent message, including one that bypasses {@link #send}. */
   public final void countSent(long bytes) {
     metrics.sent(bytes);
   }
@@ -282,7 +287,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     }
   }
 
-  /** The client can take more. */
+  /** The client accepts more output. */
   @Override
   public void onReady() {
     if (closed) {
@@ -326,7 +331,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     if (check != null) {
       check.end();
     }
-    // The transport holds nothing of the call any more, not even an answer that waits to be read.
+    // The transport holds no more memory for the call, not even an unread response.
     ResponseMemoryLimiter.Account answer = account;
     if (answer != null) {
       answer.end();
@@ -334,7 +339,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   }
 
   /**
-   * The code of a call that its client has given up. Operators are alerted when many calls exceed
+   * The code of a call that its client has abandoned. Operators are alerted when many calls exceed
    * their deadline, and not when many are cancelled.
    */
   private Status.Code codeOfUnanswered() {
@@ -348,12 +353,12 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     return account();
   }
 
-  /** Whether the answer may take memory that others lack. */
+  /** Whether the response has opened a memory reservation. */
   final boolean hasAccount() {
     return account != null;
   }
 
-  /** What the answer takes. */
+  /** The memory reservation of the response, which is opened on first use. */
   final synchronized ResponseMemoryLimiter.Account account() {
     ResponseMemoryLimiter.Account opened = account;
     if (opened == null) {

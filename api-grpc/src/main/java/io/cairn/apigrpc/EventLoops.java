@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The threads that serve connections, each with its {@link LoopQueue}; by epoll where the platform
- * has it.
+ * The threads that serve connections, each with its {@link LoopQueue}. They use epoll where the
+ * platform has it.
  */
 final class EventLoops {
 
@@ -35,7 +35,7 @@ final class EventLoops {
     this.listeners = listeners;
   }
 
-  /** Starts as many loops as {@code settings} say. */
+  /** Starts the number of loops that {@code settings} specify. */
   static EventLoops start(GrpcSettings settings) {
     int count = settings.eventLoops();
     boolean epoll = Epoll.isAvailable();
@@ -56,17 +56,17 @@ final class EventLoops {
     return acceptors;
   }
 
-  /** The threads that serve them. */
+  /** The threads that serve connections. */
   EventLoopGroup workers() {
     return workers;
   }
 
-  /** A server socket for {@code address} of the kind that belongs to the loops, not bound yet. */
+  /** An unbound server socket for {@code address}, of the type that the loops support. */
   ServerChannel newListener(ListenAddress address) {
     return address.socket().isPresent() ? UnixSocket.newListener() : listeners.get();
   }
 
-  /** Ends the loops once their connections have gone, and waits for that. */
+  /** Stops the loops once their connections have closed, and waits for that. */
   void stop() {
     Future<?> acceptorsEnd = acceptors.shutdownGracefully(0, 5, TimeUnit.SECONDS);
     Future<?> workersEnd = workers.shutdownGracefully(0, 5, TimeUnit.SECONDS);

@@ -58,7 +58,7 @@ final class GatewayLongAnswer {
       return;
     }
     if (left == range.fieldBytes()) {
-      // The head waits for the first part, so that an early failure still gets its status.
+      // The head is sent only with the first part, so that an early failure still gets its status.
       client.sendPart(Replies.rangeHead(range), () -> {});
     }
     Reply fields = Replies.rangeFields(kvs);

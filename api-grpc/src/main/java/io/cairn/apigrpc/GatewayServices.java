@@ -140,9 +140,9 @@ public final class GatewayServices {
   /**
    * Begins a call on the event loop of its connection. The listener receives the request messages
    * that {@code call} requests, then the end of the requests, and finally {@code onComplete} when
-   * the response has been written, or {@code onCancel} if the connection was closed before. If
-   * {@code call} is a {@link ResponseClient}, it is cut off when it does not take a large response
-   * whose memory others need.
+   * the response has been written, or {@code onCancel} if the connection was closed first. If
+   * {@code call} is a {@link ResponseClient}, it is cut off when it does not read a large response
+   * whose memory other calls need.
    */
   public static ServerCall.Listener<Bytes> begin(
       ServerMethodDefinition<Bytes, Reply> method,
@@ -154,15 +154,17 @@ public final class GatewayServices {
   /**
    * Reserves memory for a large request body.
    *
-   * @param whenTaken runs on any thread once there is memory, unless the place is taken at once
-   * @return the place, to be closed when the call has ended; null if too many requests wait already
+   * @param whenTaken runs on any thread once there is memory, unless the reservation is granted at
+   *     once
+   * @return the reservation, to be closed when the call has ended; null if too many requests are
+   *     queued already
    */
   public @Nullable Place reserve(long bytes, Runnable whenTaken) {
     RequestMemoryLimiter.Place place = requests.enter(bytes, whenTaken);
     return place == null ? null : new Place(place);
   }
 
-  /** The time after which a client that sends nothing more of a large body loses its place. */
+  /** The time after which a client that stops sending a large body loses its reservation. */
   public long stalledMillis() {
     return requests.stalledMillis();
   }
@@ -172,7 +174,7 @@ public final class GatewayServices {
     return requests.isAwaited();
   }
 
-  /** The memory reserved for a large request, or its place in the queue. */
+  /** The memory reservation of a large request, which is either granted or queued. */
   public static final class Place implements AutoCloseable {
     private final RequestMemoryLimiter.Place place;
 
@@ -185,7 +187,7 @@ public final class GatewayServices {
       return place.isTaken();
     }
 
-    /** Releases the memory, or the place in the queue. Closing twice is harmless. */
+    /** Releases the memory, or leaves the queue. Closing twice is harmless. */
     @Override
     public void close() {
       place.giveBack();

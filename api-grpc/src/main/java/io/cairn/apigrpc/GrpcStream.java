@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 @OnLane("event loop of the connection")
 final class GrpcStream extends ServerCall<Bytes, Reply>
     implements Http2Stream.Listener, ResponseClient {
-  /** By how much the clocks of a client and its call here may differ. */
+  /** The allowed difference between the client's deadline and the server's. */
   private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Http2Stream stream;
   private final ServerMethodDefinition<Bytes, Reply> method;
   private final Attributes attributes;
 
-  // Both null while the call is being created, and if it was refused before.
+  // Both are null while the call is being created, and if it was refused during creation.
   private @Nullable EventLoopCall call;
   private @Nullable RequestReader requests;
 

@@ -5,17 +5,17 @@ import java.util.concurrent.TimeUnit;
 
 /** The header {@code grpc-timeout}: up to eight digits and a unit. */
 public final class GrpcTimeout {
-  /** The result for a text that is not a timeout. */
+  /** The result for a string that is not a timeout. */
   public static final long MALFORMED = -1;
 
   private static final int DIGITS_MAX = 8;
 
-  /** 73 years: differences of such deadlines do not overflow. */
+  /** The longest timeout, 73 years. Differences between such deadlines do not overflow. */
   private static final long NANOS_MAX = Long.MAX_VALUE / 4;
 
   private GrpcTimeout() {}
 
-  /** The nanoseconds that {@code text} stands for, or {@link #MALFORMED}. */
+  /** Parses {@code text} into nanoseconds, or returns {@link #MALFORMED}. */
   public static long parseNanos(String text) {
     int digits = text.length() - 1;
     if (digits < 1 || digits > DIGITS_MAX) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 public final class GrpcTransport implements SecureTransport, MetricSource {
 
-  /** How configuration chooses this transport. */
+  /** The name that selects this transport in the configuration. */
   public static final String NAME = "grpc";
 
   private static final PluginDescriptor DESCRIPTOR =
@@ -60,7 +60,7 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
   // Written by start and stop, read by the thread that collects metrics.
   private volatile @Nullable Running running;
 
-  /** What is there between start and stop. */
+  /** The resources that exist between start and stop. */
   private record Running(
       EventLoops loops, CallEnvironment environment, ServerSockets sockets, Startup startup) {}
 

@@ -11,21 +11,21 @@ import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.Transport;
 
-/** Offers etcd's gRPC API to a distribution. */
+/** Provides etcd's gRPC API to a distribution. */
 @Module
 public interface GrpcTransportModule {
 
-  /** Under its configuration name. */
+  /** Registers the transport under its configuration name. */
   @Binds
   @IntoMap
   @StringKey(GrpcTransport.NAME)
   Transport bind(GrpcTransport transport);
 
-  /** A distribution may choose settings of its own. */
+  /** A distribution may provide its own settings. */
   @BindsOptionalOf
   GrpcSettings settings();
 
-  /** Without it, the transport has a limit of its own. */
+  /** Without this binding, the transport creates its own limit. */
   @BindsOptionalOf
   ClientMemory memory();
 
@@ -33,11 +33,11 @@ public interface GrpcTransportModule {
   @BindsOptionalOf
   HttpFrontend frontend();
 
-  /** A distribution without it serves no TLS. */
+  /** Without this binding, the transport does not serve TLS. */
   @BindsOptionalOf
   TlsProvider tls();
 
-  /** A distribution without it traces no requests. */
+  /** Without this binding, the transport does not trace requests. */
   @BindsOptionalOf
   RequestTracer tracer();
 }

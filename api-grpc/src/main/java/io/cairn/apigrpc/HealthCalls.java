@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * gRPC's standard health service. As in etcd only the server as a whole, whose name is empty, is
- * known; it is serving while it runs and no longer when it drains. A learner refuses these calls,
- * so that clients that balance by health leave it out.
+ * gRPC's standard health service. As in etcd, it knows only the server as a whole, whose name is
+ * empty. The server is serving until it drains. A learner refuses these calls, so that clients that
+ * balance by health leave it out.
  */
 final class HealthCalls {
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a message that is too long for memory.
  *
- * <p>Its length is sent first, then part after part: while one part is being written the next one
- * is read, but not the one after it. So it takes the memory of two parts, however long it is and
- * however slowly the client reads.
+ * <p>Its length is sent first, then part after part: the next part is read while one is being
+ * written. It therefore takes the memory of two parts, however long it is and however slowly the
+ * client reads.
  *
  * <p>A part may fail after the message has begun: compaction may have removed its revision, or the
  * engine is damaged. If the trailers came in the middle of a message, clients would only report a
@@ -34,7 +34,10 @@ final class LongAnswer {
   private final Reply head;
   private final Reply tail;
 
-  /** A field of bytes, number 15, whose length always takes {@link #FILLER_HEAD} - 1 bytes. */
+  /**
+   * The tag of the filler: a bytes field, number 15, whose length always takes {@link #FILLER_HEAD}
+   * - 1 bytes.
+   */
   private static final int FILLER_TAG = 15 << 3 | 2;
 
   private static final int FILLER_HEAD = 6;
@@ -47,7 +50,7 @@ final class LongAnswer {
   private long left;
 
   /**
-   * The failure after which no parts follow; from then on {@link #fill} is the number of bytes to
+   * The failure that stopped the parts. Once it is set, {@link #fill} is the number of bytes to
    * fill.
    */
   private @Nullable Throwable failure;
@@ -86,7 +89,7 @@ final class LongAnswer {
     ask();
   }
 
-  /** The call has ended, for whatever reason. */
+  /** Releases the range when the call has ended, for whatever reason. */
   void release() {
     part = null;
     range.close();
@@ -213,7 +216,7 @@ final class LongAnswer {
     }
   }
 
-  /** Other calls wait, and the client does not read. */
+  /** Ends the call, because its client does not read and other calls are waiting. */
   private void cutOff() {
     if (call.isClosed()) {
       call.account().end();

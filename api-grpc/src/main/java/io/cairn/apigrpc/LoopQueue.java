@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A thread that finds the queue empty wakes the loop; other threads only add. So a batch of
  * results from the store needs one wake-up per loop, not one per result, and the store's thread
- * does not write responses. (With 64 requests in flight over 8 connections and one thread that
- * answers, this took 15 to 20 microseconds of CPU per put on two busy cores, and writing from the
- * answering thread 38; with 256 in flight there was no difference.) The queue is a list that is
- * linked through the calls themselves, so adding allocates nothing. It is bounded by the open
+ * does not write responses. (With 64 requests in flight over 8 connections and one completing
+ * thread, this took 15 to 20 microseconds of CPU per put on two busy cores, and writing from the
+ * completing thread took 38; with 256 in flight there was no difference.) The queue is a list that
+ * is linked through the calls themselves, so adding allocates nothing. It is bounded by the open
  * calls, each of which is in it at most once.
  *
- * <p><b>Threads.</b> {@link #add} may be called by any; calls run on the loop alone, in the order
- * in which they were added.
+ * <p><b>Threads.</b> {@link #add} may be called by any thread; calls run only on the loop, in the
+ * order in which they were added.
  */
 @ThreadSafe
 final class LoopQueue implements Runnable, Executor {
@@ -62,7 +62,7 @@ final class LoopQueue implements Runnable, Executor {
     return queue;
   }
 
-  /** Lets {@code call} run on the loop. It must not be in the queue already. */
+  /** Queues {@code call} to run on the loop. It must not be in the queue already. */
   void add(EventLoopCall call) {
     EventLoopCall before = newest.get();
     while (true) {
@@ -79,7 +79,7 @@ final class LoopQueue implements Runnable, Executor {
 
   /**
    * Runs {@code task} on the loop, unless the loop has ended. The loop is woken only if it sleeps,
-   * but each task takes a place in its queue.
+   * but each task takes an entry in its queue.
    */
   @Override
   public void execute(Runnable task) {
@@ -105,13 +105,13 @@ final class LoopQueue implements Runnable, Executor {
     try {
       while (following != null) {
         EventLoopCall call = following;
-        // The call may be added again while it runs, so its link must be read before.
+        // The call may be added again while it runs, so its link must be read first.
         following = call.nextInQueue;
         call.nextInQueue = null;
         call.runOnLoop();
       }
     } finally {
-      // A call could not even be ended. The others must still run.
+      // A call threw even while it was being failed. The other calls must still run.
       if (following != null) {
         EventLoopCall left = following;
         execute(() -> runAll(left));

@@ -14,18 +14,20 @@ final class MethodMetrics {
   final String service;
   final String method;
 
-  /** As Prometheus' middleware for gRPC names it: {@code unary}, {@code bidi_stream}. */
+  /**
+   * The call type, as Prometheus' middleware for gRPC names it: {@code unary}, {@code bidi_stream}.
+   */
   final String type;
 
   final LongAdder started = new LongAdder();
   final LongAdder received = new LongAdder();
   final LongAdder sent = new LongAdder();
 
-  /** Ended calls, by the number of their status. */
+  /** The completed calls, by status code. */
   final LongAdder[] handled =
       Stream.generate(LongAdder::new).limit(Status.Code.values().length).toArray(LongAdder[]::new);
 
-  /** How long calls take; null unless that is measured. */
+  /** The durations of calls; null unless they are measured. */
   final @Nullable Histogram durations;
 
   private final ClientTraffic traffic;
@@ -47,16 +49,16 @@ final class MethodMetrics {
   }
 
   /**
-   * A call begins.
+   * Counts the start of a call.
    *
-   * @return when, for {@link #ended}
+   * @return the start time, for {@link #ended}
    */
   long begun() {
     started.increment();
     return durations == null ? 0 : System.nanoTime();
   }
 
-  /** A call has ended. */
+  /** Counts the end of a call. */
   void ended(Status.Code code, long begunNanos) {
     handled[code.value()].increment();
     if (durations != null) {
@@ -64,7 +66,7 @@ final class MethodMetrics {
     }
   }
 
-  /** How many calls have ended otherwise than by success or by the client's will. */
+  /** The number of calls that neither succeeded nor were cancelled. */
   long failures() {
     long failures = 0;
     for (Status.Code code : Status.Code.values()) {
@@ -75,13 +77,13 @@ final class MethodMetrics {
     return failures;
   }
 
-  /** A request message has come. */
+  /** Counts a received request message. */
   void received(long bytes) {
     received.increment();
     traffic.received.add(bytes);
   }
 
-  /** A message has been handed to the network. */
+  /** Counts a message that has been passed to the network. */
   void sent(long bytes) {
     sent.increment();
     traffic.sent.add(bytes);

@@ -20,7 +20,7 @@ final class MethodTable {
   private final Map<String, ServerMethodDefinition<Bytes, Reply>> methods = new HashMap<>();
   private final Set<String> services = new HashSet<>();
 
-  /** Of two methods with one name, the later one is served. */
+  /** If two methods have the same name, the later one is served. */
   MethodTable(List<ServerServiceDefinition> served) {
     for (ServerServiceDefinition service : served) {
       services.add(service.getServiceDescriptor().getName());
@@ -37,7 +37,7 @@ final class MethodTable {
     return methods.get(path);
   }
 
-  /** Why there is no method at {@code path}, in the words of etcd's server. */
+  /** The status for a {@code path} without a method, with the message that etcd's server uses. */
   Status refusalOf(String path) {
     int slash = path.lastIndexOf('/');
     if (slash <= 0 || !path.startsWith("/")) {

@@ -36,7 +36,10 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private static final int FRAME_HEADER_BYTES = 9;
   private static final int HEADERS_FRAME = 1;
 
-  /** The most that is held while the member is starting. The frames before a request are short. */
+  /**
+   * The most bytes that are buffered while the member is starting. The frames before a request are
+   * short.
+   */
   private static final int HELD_BYTES_MAX = 512;
 
   private final Startup startup;
@@ -45,7 +48,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private ByteBuf first = Unpooled.EMPTY_BUFFER;
   private @Nullable Future<?> timeout;
 
-  /** Cancels the wait for the end of the start; null unless the connection waits for it. */
+  /** Cancels the wait for the member to start; null unless the connection is waiting. */
   private @Nullable Runnable stopWaiting;
 
   /** Replaces itself with the handlers that {@code http2} or {@code http1} make. */
@@ -71,7 +74,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (!Http2Handler.isOfNetwork(cause)) {
-      context.fireExceptionCaught(cause); // Not just a probe of the port that has gone.
+      context.fireExceptionCaught(cause); // This is more than a port probe disconnecting.
     }
     var _ = context.close();
   }
@@ -133,7 +136,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     for (ChannelHandler handler : handlers.reversed()) {
       pipeline.addAfter(context.name(), null, handler);
     }
-    // From this handler on, not from the head: TLS may precede it.
+    // The events start at this handler, not at the head, because TLS may precede it.
     context.fireChannelRead(bytes);
     context.fireChannelReadComplete();
     if (!context.isRemoved()) {

@@ -28,14 +28,14 @@ final class RequestHeaders {
   private @Nullable String timeout;
   private long timeoutNanos;
 
-  /** Names and values in turn. */
+  /** Alternating names and values. */
   private byte[][] metadata = NONE;
 
   private int metadataLength;
 
   private RequestHeaders() {}
 
-  /** Null if {@code fields} are not a request of HTTP/2 (RFC 9113, 8.3). */
+  /** Null if {@code fields} are not a valid HTTP/2 request (RFC 9113, 8.3). */
   static @Nullable RequestHeaders parse(List<HeaderField> fields) {
     RequestHeaders headers = new RequestHeaders();
     for (int i = 0; i < fields.size(); i++) {
@@ -47,7 +47,7 @@ final class RequestHeaders {
     return headers.method.isEmpty() || headers.path.isEmpty() ? null : headers;
   }
 
-  /** The response if this is not a request of gRPC that the server understands; else null. */
+  /** The error response if this is not a gRPC request that the server supports; otherwise null. */
   @Nullable HeaderBlock refusal() {
     if (!isGrpc(contentType)) {
       return GrpcHeaders.httpError(415, StatusMapping.invalidContentType(contentType));

@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the bytes of large requests, from their first byte on the heap to their response.
  *
- * <p>A large request needs a place. It gets its bytes from the budget, or waits in a queue while
- * its client still holds them; {@link RequestReader} ensures that. So the requests of any number of
- * clients never exceed the budget. If {@link #WAITING_MAX} requests wait already, further ones are
- * refused. Small requests need no places and never wait.
+ * <p>A large request needs a reservation, called a {@link Place}. It gets its bytes from the
+ * budget, or waits in a queue while its client still holds them; {@link RequestReader} ensures
+ * that. So the requests of any number of clients never exceed the budget. If {@link #WAITING_MAX}
+ * requests are queued already, further ones are refused. Small requests need no reservation and
+ * never wait.
  *
  * <p>The queue is served in order. A request that is larger than the budget is admitted when no
  * other holds any of it.
@@ -21,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class RequestMemoryLimiter {
 
-  /** The size up to which requests need no place. */
+  /** The size up to which requests need no reservation. */
   static final int SMALL_BYTES = 64 * 1024;
 
-  /** Each waiting request keeps a window of data outside of the heap. */
+  /** The limit of the queue. Each queued request keeps a window of data outside the heap. */
   static final int WAITING_MAX = 1024;
 
   private final long capacity;
@@ -36,19 +37,22 @@ final class RequestMemoryLimiter {
   /**
    * A budget of {@code capacity} bytes.
    *
-   * @param stalledMillis as {@link GrpcSettings} says
+   * @param stalledMillis see {@link GrpcSettings}
    */
   RequestMemoryLimiter(long capacity, long stalledMillis) {
     this.capacity = capacity;
     this.stalledMillis = stalledMillis;
   }
 
-  /** The time without progress after which a client loses a place that others wait for. */
+  /**
+   * The time without progress after which a client loses its reservation, if other requests are
+   * queued.
+   */
   long stalledMillis() {
     return stalledMillis;
   }
 
-  /** The memory of one request, or its place in the queue. */
+  /** The memory reservation of one request, which is either granted or queued. */
   final class Place {
     private final long bytes;
     private final Runnable whenTaken;
@@ -68,7 +72,7 @@ final class RequestMemoryLimiter {
       }
     }
 
-    /** Releases the memory or the place in the queue; any thread, any number of times. */
+    /** Releases the memory, or leaves the queue. Any thread may call this, any number of times. */
     void giveBack() {
       List<Place> next;
       synchronized (RequestMemoryLimiter.this) {
@@ -90,9 +94,10 @@ final class RequestMemoryLimiter {
   }
 
   /**
-   * A place for a request of {@code bytes}, which may have to wait; null if too many wait already.
+   * Reserves {@code bytes} for a request, which may have to wait. Returns null if the queue is
+   * full.
    *
-   * @param whenTaken runs on any thread, and only if the place was not taken at once
+   * @param whenTaken runs on any thread, and only if the reservation was not granted at once
    */
   synchronized @Nullable Place enter(long bytes, Runnable whenTaken) {
     Place place = new Place(bytes, whenTaken);

@@ -57,7 +57,7 @@ final class RequestMetadata {
   }
 
   /**
-   * The caller, with {@code call} as the call's life.
+   * The caller of {@code call}.
    *
    * @param identity the identity in the client's certificate, if the listener requires one
    */
@@ -86,12 +86,12 @@ final class RequestMetadata {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
-  /** The version of the API that the client says it was made for, or null. */
+  /** The API version that the client declares, or null. */
   static byte @Nullable [] apiVersion(Metadata headers) {
     return headers.get(CLIENT_API_VERSION);
   }
 
-  /** Whether {@code version} can be counted. */
+  /** Whether {@code version} is absent or valid UTF-8, as a metric label must be. */
   static boolean isValidApiVersion(byte @Nullable [] version) {
     if (version == null) {
       return true;

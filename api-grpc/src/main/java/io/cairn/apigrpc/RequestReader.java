@@ -18,7 +18,7 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the data of a stream into request messages, and passes them on as the call asks for them:
+ * Splits the data of a stream into request messages, and delivers them as the call asks for them:
  * small ones at once, large ones when the {@link RequestMemoryLimiter} has memory for them.
  *
  * <p>Data stays outside the heap until its message is complete and wanted. Flow control keeps it
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class RequestReader {
-  /** What a client may send on a call without admission: a small request fits. */
+  /** The bytes that a client may send on a call without admission. A small request fits. */
   static final int WINDOW_BYTES = RequestMemoryLimiter.SMALL_BYTES + 1024;
 
   /** The highest possible compression ratio. */
@@ -44,13 +44,13 @@ final class RequestReader {
   private boolean isClosed;
   private boolean isDelivering;
 
-  /** Of the first held message, if it is large. */
+  /** The reservation of the first buffered message, if that is large. */
   private RequestMemoryLimiter.@Nullable Place place;
 
-  /** Whether the call has taken that place over. */
+  /** Whether the call has taken ownership of the reservation. */
   private boolean isPlaceHeld;
 
-  /** Watches an admitted request until the client has sent all of it. */
+  /** Checks the progress of an admitted request until the client has sent all of it. */
   private @Nullable Future<?> stallCheck;
 
   RequestReader(Http2Stream stream, EventLoopCall call, boolean isGzip, int wanted) {
@@ -62,7 +62,7 @@ final class RequestReader {
     this.wanted = wanted;
   }
 
-  /** Takes the data of a frame. */
+  /** Receives the data of a frame. */
   void received(Bytes data, boolean isLast) {
     if (isClosed) {
       return;
@@ -86,7 +86,7 @@ final class RequestReader {
     }
   }
 
-  /** Passes nothing on any more, and frees what is held. */
+  /** Stops delivering messages, and frees the buffered data. */
   void close() {
     isClosed = true;
     held.clear();
@@ -110,7 +110,7 @@ final class RequestReader {
         wanted--;
         call.onMessage(message);
         if (isPlaceHeld && !hasEnded && !isClosed) {
-          checkLater(); // The call keeps the place, and cannot begin before the end of the stream.
+          checkLater(); // The call keeps the reservation and cannot start until the stream ends.
         } else if (place != null) {
           stopChecking();
         }

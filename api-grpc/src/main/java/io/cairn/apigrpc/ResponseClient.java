@@ -3,12 +3,12 @@ package io.cairn.apigrpc;
 
 import io.cairn.spi.environment.OnLane;
 
-/** The client of a call, as far as it takes the response at a pace of its own. */
+/** The client of a call, which reads the response at its own pace. */
 @OnLane("event loop of the connection")
 public interface ResponseClient {
-  /** Grows whenever the client takes a part of the response. */
+  /** A counter that grows whenever the client reads a part of the response. */
   long takenBytes();
 
-  /** Ends the response at once, and discards what the client has not taken. */
+  /** Ends the response at once, and discards the unsent part. */
   void cutOff();
 }

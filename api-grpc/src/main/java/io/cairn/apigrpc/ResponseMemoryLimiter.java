@@ -33,15 +33,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
  *       decides when.
  *   <li>Any other read is aborted, releases its memory, and waits in the queue to start again with
- *       twice the memory that was too little, up to twice the budget if it is alone; beyond that it
- *       is refused in any case. It waits as long as its client does and earlier calls make
+ *       twice the memory that proved too little. The only read in flight may use twice the budget;
+ *       a larger one is always refused. It waits as long as its client does and earlier calls make
  *       progress.
  *   <li>A response that is complete already waits in the same queue only for a while, because its
- *       memory is in use; then it is refused.
+ *       memory is in use. After that it is refused.
  * </ul>
  *
  * <p>A call that holds memory never waits, so there is no deadlock. The queue is served in order;
- * only writes bypass it, because their results cannot be read again. A client that does not take
+ * only writes bypass it, because their results cannot be read again. A client that does not read
  * its response loses it when others need the memory; see {@link StalledClientCheck}.
  */
 @ThreadSafe
@@ -72,7 +72,7 @@ final class ResponseMemoryLimiter {
   /**
    * A budget of {@code capacity} bytes.
    *
-   * @param stalledMillis as {@link GrpcSettings} says
+   * @param stalledMillis see {@link GrpcSettings}
    */
   ResponseMemoryLimiter(long capacity, long stalledMillis) {
     this.capacity = capacity;
@@ -87,7 +87,7 @@ final class ResponseMemoryLimiter {
     private final Account account;
     private final long bytes;
 
-    /** Whether it keeps waiting as long as others release memory. */
+    /** Whether the timeout restarts as long as other calls release memory. */
     private final boolean patient;
 
     private final CompletableFuture<Void> outcome = new CompletableFuture<>();
@@ -114,7 +114,7 @@ final class ResponseMemoryLimiter {
     // Guarded by the limiter.
     private long taken;
 
-    /** The part that was waited for and has not been requested yet. */
+    /** The bytes that were granted after a wait and have not been used yet. */
     private long spare;
 
     private boolean ended;
@@ -209,7 +209,7 @@ final class ResponseMemoryLimiter {
      */
     CompletableFuture<Void> claim(long bytes) {
       Waiting claim;
-      giveBack(0); // releases what was waited for and not needed
+      giveBack(0); // Releases the unused part of an earlier grant.
       synchronized (ResponseMemoryLimiter.this) {
         long missing = Math.max(0, bytes - taken);
         claim = new Waiting(this, missing, false);
@@ -247,7 +247,7 @@ final class ResponseMemoryLimiter {
       giveBack(Long.MAX_VALUE / 2);
     }
 
-    /** The call has ended, and its response with it. */
+    /** Releases the reservation, because the call and its response have ended. */
     void end() {
       List<Waiting> own = new ArrayList<>();
       List<Waiting> granted;
@@ -289,8 +289,8 @@ final class ResponseMemoryLimiter {
   }
 
   /**
-   * The time without progress after which a client loses a response whose memory others need; it
-   * may take half as long again.
+   * The time without progress after which a client loses a response whose memory others need.
+   * Detection may take 50% longer.
    */
   long stalledMillis() {
     return stalledMillis;
@@ -337,7 +337,8 @@ final class ResponseMemoryLimiter {
   }
 
   /**
-   * A call has waited for a while: it fails, unless it is patient and other calls make progress.
+   * Handles the timeout of a queued call. The call fails, unless it may keep waiting and other
+   * calls have released memory.
    */
   private void timedOut(Waiting line) {
     List<Waiting> granted;

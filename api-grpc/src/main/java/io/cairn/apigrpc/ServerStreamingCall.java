@@ -25,7 +25,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
     /** Whether {@code part} is the last one. */
     boolean isLast(P part);
 
-    /** Writes a part. */
+    /** Encodes a part. */
     Reply encode(P part);
 
     /** Discards the rest. */

@@ -87,7 +87,7 @@ final class ServiceBuilder {
   }
 
   private static EventLoopCall began(EventLoopCall call) {
-    // A second request is never served; requesting it detects whether there is one.
+    // A second request is never served. It is requested only to detect it.
     call.call.request(2);
     return call;
   }

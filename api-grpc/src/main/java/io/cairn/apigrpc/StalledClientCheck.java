@@ -9,16 +9,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts off a client that has stopped taking its response while other calls lack the memory.
+ * Cuts off a client that has stopped reading its response while other calls lack memory.
  *
- * <p>A large response stays in memory until its client has taken it. Without this, a few clients
- * that are suspended would hold the whole budget of the {@link ResponseMemoryLimiter} as long as
- * their connections exist. A client that takes anything at all may be as slow as it is, and a
- * client may rest while no call lacks memory.
+ * <p>A large response stays in memory until its client has read it. Without this check, a few
+ * suspended clients would hold the whole budget of the {@link ResponseMemoryLimiter} as long as
+ * their connections exist. A client that makes any progress may be arbitrarily slow, and a client
+ * may pause while no call lacks memory.
  */
 @OnLane("event loop of the connection")
 final class StalledClientCheck implements Runnable {
-  /** How many checks in a row have to find that nothing was taken. */
+  /** The number of consecutive checks without progress after which a client counts as stalled. */
   private static final int IDLE_CHECKS = 2;
 
   private final EventExecutor loop;
@@ -32,9 +32,9 @@ final class StalledClientCheck implements Runnable {
   private @Nullable Future<?> next;
 
   /**
-   * Begins to check whether {@code client} takes its response.
+   * Begins to check whether {@code client} reads its response.
    *
-   * @param isClientsTurn whether it has to take something before more can be sent
+   * @param isClientsTurn whether the client must read before more can be sent
    * @param cutOff ends the call, and frees its memory
    */
   StalledClientCheck(
@@ -74,10 +74,10 @@ final class StalledClientCheck implements Runnable {
     }
   }
 
-  /** The client has taken everything, or has gone. */
+  /** Stops checking, because the client has read everything or has disconnected. */
   void end() {
     if (next != null) {
-      next.cancel(false); // It would keep the call in memory.
+      next.cancel(false); // The timer would keep the call in memory.
     }
   }
 }

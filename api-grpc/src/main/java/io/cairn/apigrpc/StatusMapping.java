@@ -7,12 +7,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codes and texts of every refusal, as etcd 3.7 sends them.
+ * The codes and messages of every refusal, as etcd 3.7 sends them.
  *
- * <p>Clients of every language compare the texts, several for equality, so they must match etcd's
- * exactly. Two refusals have a code other than the one that etcd declares for them, because etcd
- * itself sends them so: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are sent
- * as {@code UNKNOWN}. Texts that etcd does not have begin with {@code cairn:}.
+ * <p>Clients of every language compare the messages, several for equality, so they must match
+ * etcd's exactly. Two refusals have a code other than the one that etcd declares for them, because
+ * etcd itself sends them so: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are
+ * sent as {@code UNKNOWN}. Messages that etcd does not have begin with {@code cairn:}.
  */
 final class StatusMapping {
 
@@ -228,8 +228,8 @@ final class StatusMapping {
   /**
    * The {@code cancel_reason} for a watcher that could not be created or has ended.
    *
-   * <p>Refusals of access control appear in the form in which Go prints a status; every one that
-   * has no form of its own appears as denied permission, as in etcd.
+   * <p>Refusals of access control appear as Go prints a status. As in etcd, any refusal without its
+   * own form appears as "permission denied".
    */
   static String watchCancelReason(Reason reason) {
     return switch (reason) {
@@ -262,8 +262,8 @@ final class StatusMapping {
   }
 
   /**
-   * The status of a watch stream that has failed. Clients resume where it ended, unless the status
-   * says that it is pointless.
+   * The status of a watch stream that has failed. An internal error becomes {@code UNAVAILABLE}, so
+   * that clients resume the watch.
    */
   static Status ofBrokenWatch(Status status) {
     return status.getCode() == Status.Code.INTERNAL
@@ -277,7 +277,7 @@ final class StatusMapping {
         "cairn: the events were compacted while they were being sent");
   }
 
-  /** The text of a refusal alone, as {@code StatusResponse.errors} lists them. */
+  /** The message of a refusal without its code, as {@code StatusResponse.errors} lists it. */
   static String textOf(Reason reason) {
     return text(of(reason));
   }
@@ -292,7 +292,7 @@ final class StatusMapping {
         || reason instanceof Reason.ClientMemoryExhausted;
   }
 
-  /** A refusal without a code of its own in etcd. */
+  /** A refusal for which etcd has no specific code. */
   static Status unknown(@Nullable String text) {
     return Status.UNKNOWN.withDescription(text);
   }
@@ -350,7 +350,7 @@ final class StatusMapping {
     return Status.UNIMPLEMENTED.withDescription("malformed method name: \"" + path + "\"");
   }
 
-  /** A request of HTTP/2 is not one of gRPC. */
+  /** An HTTP/2 request is not a gRPC request. */
   static Status invalidContentType(String type) {
     return Status.INVALID_ARGUMENT.withDescription(
         "invalid gRPC request content-type \"" + type + "\"");
@@ -362,7 +362,7 @@ final class StatusMapping {
         "a gRPC request needs the method POST, not \"" + method + "\"");
   }
 
-  /** The header {@code grpc-timeout} is not a time. */
+  /** The header {@code grpc-timeout} is malformed. */
   static Status malformedTimeout(String text) {
     return Status.INTERNAL.withDescription("malformed grpc-timeout: \"" + text + "\"");
   }

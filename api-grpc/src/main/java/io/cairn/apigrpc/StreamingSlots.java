@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Bounds the number of responses that are sent in parts; further calls wait in a queue.
  *
  * <p>Each takes the memory of a part or two, whatever the length of its response, so their number
- * bounds the memory. A client that reads keeps its slot to the end. A client that has taken no part
- * for a while is cut off if other calls wait; otherwise it may take its time.
+ * bounds the memory. A client that reads keeps its slot to the end. A client that has read no part
+ * for a while is cut off, but only if other calls wait.
  */
 @ThreadSafe
 final class StreamingSlots {
@@ -48,7 +48,7 @@ final class StreamingSlots {
   final class Slot {
     private final EventExecutor loop;
     private final CompletableFuture<Void> begin = new CompletableFuture<>();
-    // Guarded by the slots.
+    // Guarded by the enclosing StreamingSlots.
     private @Nullable Runnable cut;
     private long parts;
     private long partsSeen = -1;
@@ -58,7 +58,7 @@ final class StreamingSlots {
       this.loop = loop;
     }
 
-    /** Completes when the call has a slot; fails if too many wait, or with the end of the call. */
+    /** Completes when the call has a slot. Fails if the queue is full, or when the call ends. */
     CompletableFuture<Void> await() {
       synchronized (StreamingSlots.this) {
         if (ended) {
@@ -87,7 +87,7 @@ final class StreamingSlots {
       }
     }
 
-    /** The client has taken a part. */
+    /** The client has read a part. */
     void progressed() {
       synchronized (StreamingSlots.this) {
         parts++;

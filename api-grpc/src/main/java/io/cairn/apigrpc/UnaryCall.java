@@ -18,11 +18,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with one request and one answer.
+ * A call with one request and one response.
  *
- * <p>The request is decoded when it comes and handed to the store when the client has said that
- * nothing follows. An answer that is there at once is written at once; one that comes later, on a
- * lane of the store, is left in {@link #result} or {@link #failure} and written by the loop.
+ * <p>The request is decoded when it arrives, and passed to the store when the client half-closes
+ * the call. An immediate result is written at once. A result that completes later, on a lane of the
+ * store, is stored in {@link #result} or {@link #failure} and written by the loop.
  *
  * <p>The request stays charged until the store has responded, even if the client cancels the call
  * or disconnects, because the store keeps it that long.
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCall<Q, R> extends EventLoopCall
     implements BiConsumer<@Nullable R, @Nullable Throwable> {
 
-  /** The futures and queue entries of a request in the store. */
+  /** The memory for the futures and queue entries of a request in the store. */
   private static final int PENDING_BYTES = 512;
 
   /** A waiting contender keeps its name and value in its request, its keys and its ranges. */
@@ -45,23 +45,23 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   private @Nullable Q request;
 
-  /** Of a large request. Set by the loop before the store is asked. */
+  /** The reservation of a large request. The loop sets it before it calls the store. */
   private RequestMemoryLimiter.@Nullable Place place;
 
-  /** The store will give an answer, and has the request until then. */
+  /** Whether the store has the request, which it keeps until it responds. */
   private boolean asked;
 
   /**
-   * Written once by the thread that completes the answer, before the call goes through the queue.
+   * Written once by the thread that completes the response, before the call goes through the queue.
    */
   private @Nullable R result;
 
   private @Nullable Throwable failure;
 
-  /** A large answer that waits for room. */
+  /** A large response that is waiting for memory. */
   private @Nullable Reply large;
 
-  /** An answer that goes out in parts. */
+  /** A response that is sent in parts. */
   private @Nullable LongAnswer inParts;
 
   UnaryCall(
@@ -120,9 +120,9 @@ final class UnaryCall<Q, R> extends EventLoopCall
         followed == null
             ? method.invocation().invoke(caller, question)
             : followed.serve(question, () -> method.invocation().invoke(caller, question));
-    request = null; // The store has its own copy of what it still needs.
+    request = null; // The store has its own copy of the data that it still needs.
     if (answer instanceof CompletableFuture<? extends R> future && future.isDone()) {
-      // The lambda-free way to take a finished answer; most reads go here.
+      // This reads a completed result without allocating a lambda. Most reads take this path.
       if (future.state() == CompletableFuture.State.SUCCESS) {
         result = future.resultNow();
       } else {
@@ -135,7 +135,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
     }
   }
 
-  /** The answer has come, on any thread. */
+  /** Receives the store's result, on any thread. */
   @Override
   public void accept(@Nullable R answer, @Nullable Throwable refusal) {
     result = answer;
@@ -176,7 +176,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
       parts.send();
       return;
     }
-    // A void answer is null; the encoder of such a method does not look at it.
+    // A void result is null; the encoder of such a method ignores it.
     @SuppressWarnings({"NullAway", "NullableWarning"})
     Reply reply = method.encoder().encode(answer);
     if (reply.size() <= ResponseMemoryLimiter.SMALL_BYTES) {
@@ -192,7 +192,9 @@ final class UnaryCall<Q, R> extends EventLoopCall
     }
   }
 
-  /** There is room now, or there is {@code none}. */
+  /**
+   * Continues after the wait for memory; {@code none} is the failure, or null if it was granted.
+   */
   private void goOn(@Nullable Throwable none) {
     Reply reply = large;
     large = null;
@@ -206,7 +208,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
     }
   }
 
-  /** Sends a response that takes room until the client has taken it. */
+  /** Sends a response that keeps its reservation until the client has read it. */
   private void finishLarge(Reply reply) {
     finish(reply);
     if (call instanceof ResponseClient client) {
@@ -222,12 +224,12 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public void onReady() {
-    // One message goes out whether the client is ready or not.
+    // The single message is sent whether the client is ready or not.
   }
 
   @Override
   void release() {
-    // The store learns from the call's life that the client no longer waits.
+    // The store learns through Caller.Call that the client no longer waits.
     LongAnswer parts = inParts;
     if (parts != null) {
       parts.release();

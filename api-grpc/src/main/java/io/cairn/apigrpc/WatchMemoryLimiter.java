@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Pieces</b> in the network's buffers. The size of a piece is a share of the free budget,
- *       so that stalled streams always leave room for the others. {@link #PIECE_BYTES_MIN} is
+ *       so that stalled streams always leave memory for the others. {@link #PIECE_BYTES_MIN} is
  *       always allowed, because a stream costs more than that in any case.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
- *       which watchers of the same keys share; an array counts once. When there is no room, the
- *       streams that have held their events for longest lose them, and read them again when their
- *       clients continue to read. A stream that needs room again waits in a queue; messages that
- *       fit into a piece never wait.
+ *       which watchers of the same keys share; an array counts once. When the budget is exhausted,
+ *       the streams that have held their events for longest lose them, and read them again when
+ *       their clients continue to read. A stream that needs memory again waits in a queue; messages
+ *       that fit into a piece never wait.
  * </ul>
  */
 @ThreadSafe
@@ -123,7 +123,7 @@ final class WatchMemoryLimiter {
       }
     }
 
-    /** Waits for room, and then has the events read again, on the loop. */
+    /** Waits for memory, and then starts reading the events again on the loop. */
     void await() {
       List<Events> granted;
       synchronized (WatchMemoryLimiter.this) {
@@ -133,7 +133,7 @@ final class WatchMemoryLimiter {
       granted.forEach(Events::grant);
     }
 
-    /** They have been read again. */
+    /** Keeps the events, which have been read again. */
     void restore(List<Bytes> again) {
       synchronized (WatchMemoryLimiter.this) {
         if (!released) {
@@ -143,7 +143,7 @@ final class WatchMemoryLimiter {
       }
     }
 
-    /** The events are not needed any more. */
+    /** Releases the events, which are not needed any more. */
     void release() {
       List<Events> granted;
       synchronized (WatchMemoryLimiter.this) {
@@ -199,9 +199,9 @@ final class WatchMemoryLimiter {
   }
 
   /**
-   * Takes over the events of a message on {@code loop}, if there is room for them.
+   * Keeps the events of a message on {@code loop}, if there is memory for them.
    *
-   * @param readAgain runs on the loop when there is room for them again
+   * @param readAgain runs on the loop when there is memory for them again
    */
   Events hold(EventExecutor loop, List<Bytes> runs, Runnable readAgain) {
     Events events = new Events(loop, runs, readAgain);
@@ -239,8 +239,8 @@ final class WatchMemoryLimiter {
   }
 
   /**
-   * Removes the streams from the queue that have room now, and drops events so that the others get
-   * room.
+   * Dequeues the streams for which there is memory now, and drops older events to make room for
+   * them.
    */
   private List<Events> nextGranted() {
     List<Events> granted = new ArrayList<>();

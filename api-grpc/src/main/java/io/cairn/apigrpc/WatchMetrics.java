@@ -11,7 +11,7 @@ import io.cairn.spi.store.WireCursor;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Measures what watch streams send, and how long that takes. */
+/** Measures the output of watch streams, and the time that sending takes. */
 @ThreadSafe
 final class WatchMetrics {
   private final LongAdder events = new LongAdder();
@@ -22,7 +22,7 @@ final class WatchMetrics {
 
   /**
    * Measures one stream, turn by turn. The clock is read once per turn, not per message, so each
-   * message of a turn counts with the mean.
+   * message is recorded with the mean duration of its turn.
    */
   @OnLane("event loop of the connection")
   final class StreamTimes {
@@ -32,7 +32,7 @@ final class WatchMetrics {
     private int controlCount;
     private int progressCount;
 
-    /** The stream looks for messages to send. */
+    /** Starts a turn, in which the stream looks for messages to send. */
     void begin() {
       begunNanos = System.nanoTime();
     }

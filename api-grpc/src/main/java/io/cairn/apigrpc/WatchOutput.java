@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the messages of one watch stream, one piece after the other.
  *
- * <p>For a client that does not read, one small piece waits in the network, with its position in
- * the message; {@link WatchMemoryLimiter} decides how long the events of that message stay in
+ * <p>For a client that does not read, only one small piece is buffered, together with its position
+ * in the message. {@link WatchMemoryLimiter} decides how long the events of that message stay in
  * memory.
  */
 @OnLane("event loop of the connection")
@@ -30,7 +30,7 @@ final class WatchOutput {
     /** More can be written. */
     void goOn();
 
-    /** Counts a message of so many bytes, whose sending begins. */
+    /** Counts a message of this size when sending begins. */
     void countSent(long bytes);
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.EndlessCall {
 
-  /** Null if the store has refused it, which has ended the call. */
+  /** Null if the store has refused the stream, which has ended the call. */
   private @Nullable WatchStream stream;
 
   /**
@@ -100,7 +100,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
 
   @Override
   final void takeDelivery() {
-    // Before the store is asked for messages, so that a later wake-up queues the call again.
+    // This is cleared before the store is asked for messages, so that a later wake-up queues the
+    // call again.
     queued.set(false);
   }
 

@@ -3,12 +3,12 @@
  * etcd's gRPC services over a store, and the listener that clients connect to.
  *
  * <p>A call runs on the event loop of its connection: it is decoded there, passed to the store, and
- * answered there. The store completes requests on its own lanes; their results are queued for the
- * loop, which is woken once for all that arrive together ({@link io.cairn.apigrpc.LoopQueue}).
- * Nothing here blocks, and nothing here decides: the store makes every check.
+ * its response is written there. The store completes requests on its own lanes; their results are
+ * queued for the loop, which is woken once for all that arrive together ({@link
+ * io.cairn.apigrpc.LoopQueue}). Nothing here blocks, and the store makes every check.
  *
  * <p>It must never know a kernel, a storage engine or a consensus engine. Only {@link
- * io.cairn.apigrpc.StatusMapping} knows texts and codes.
+ * io.cairn.apigrpc.StatusMapping} knows error messages and codes.
  *
  * <p>Start reading at {@link io.cairn.apigrpc.GrpcTransport}, then {@link
  * io.cairn.apigrpc.GrpcConnection} and {@link io.cairn.apigrpc.UnaryCall} for the path of one

@@ -43,7 +43,7 @@ final class Contenders {
    * @param name the prefix of the keys of all contenders
    * @param own the contender's key, as it was when the contender arrived
    * @param oldest whether no contender is before it
-   * @param header of the transaction that found or made the key
+   * @param header the header of the transaction that found or created the key
    */
   record Place(Bytes name, KeyValue own, boolean oldest, ResponseHeader header) {}
 
@@ -111,10 +111,10 @@ final class Contenders {
   }
 
   /**
-   * Completes when no older key is left and the contender's own still exists. If the client
-   * disconnects before, or an error occurs, the contender's key is deleted.
+   * Completes when no older key is left and the contender's own key still exists. If the client
+   * disconnects first, or an error occurs, the contender's key is deleted.
    *
-   * @param expired the error text if its lease has ended meanwhile
+   * @param expired the error message if its lease has expired meanwhile
    */
   CompletionStage<ResponseHeader> awaitTurn(Caller caller, Place place, String expired) {
     CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
@@ -151,7 +151,9 @@ final class Contenders {
         });
   }
 
-  /** The condition that a key has existed since a revision; 0: that it does not exist. */
+  /**
+   * The condition that a key was created at {@code revision}; 0 means that the key does not exist.
+   */
   static Compare createdAt(Bytes key, long revision) {
     return new Compare(
         Compare.Result.EQUAL,

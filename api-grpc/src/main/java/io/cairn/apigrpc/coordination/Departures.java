@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Departures {
   static final int IN_FLIGHT_MAX = 256;
 
-  /** The objects of a queued deletion, without its key and token. */
+  /** The memory for the objects of a queued deletion, without its key and token. */
   private static final int DEPARTURE_BYTES = 384;
 
   private record Departure(Caller caller, TxnRequest deletion, MemoryCharge charge) {}
@@ -43,7 +43,9 @@ final class Departures {
     this.txn = txn;
   }
 
-  /** Deletes {@code contender} with the rights of {@code caller}, whose call may have ended. */
+  /**
+   * Deletes {@code contender} with the permissions of {@code caller}, whose call may have ended.
+   */
   void add(Caller caller, KeyValue contender) {
     String token = caller.token();
     Caller detached =

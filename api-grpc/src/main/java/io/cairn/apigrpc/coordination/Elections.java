@@ -34,10 +34,10 @@ public final class Elections {
   /**
    * A term of leadership.
    *
-   * @param name of the election
-   * @param key exists as long as the term
-   * @param revision at which the key was created
-   * @param lease ends the term
+   * @param name the name of the election
+   * @param key the key that exists as long as the term lasts
+   * @param revision the revision at which the key was created
+   * @param lease the lease whose expiry ends the term
    */
   public record Term(Bytes name, Bytes key, long revision, long lease) {}
 
@@ -50,7 +50,7 @@ public final class Elections {
   /**
    * Waits until the client is the leader.
    *
-   * @param lease ends the term, or the wait; 0 for a new lease of a minute
+   * @param lease the lease whose expiry ends the term or the wait; 0 for a new lease of one minute
    * @param value the first value that the leader proclaims
    */
   public CompletionStage<Won> campaign(Caller caller, Bytes name, long lease, Bytes value) {
@@ -112,7 +112,7 @@ public final class Elections {
         new CoordinationException("\"leader\" field must be provided"));
   }
 
-  /** The present leader. */
+  /** The current leader. */
   public CompletionStage<Leader> leader(Caller caller, Bytes name) {
     return store
         .kv()

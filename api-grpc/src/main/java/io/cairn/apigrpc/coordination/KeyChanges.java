@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** The changes of some keys, one at a time on request. */
 @OnLane("executor of the call")
 final class KeyChanges implements AutoCloseable {
-  /** The objects of a change, without its key and value. */
+  /** The memory for the objects of a change, without its key and value. */
   private static final int CHANGE_BYTES = 160;
 
   private final Executor lane;
@@ -44,8 +44,8 @@ final class KeyChanges implements AutoCloseable {
   /**
    * A change.
    *
-   * @param header of the message that it came with
-   * @param kv the key-value; of a deletion, only key and revision
+   * @param header the header of the message that contained it
+   * @param kv the key-value; for a deletion, only the key and the revision
    */
   record Change(ResponseHeader header, KeyValue kv, boolean deletion) {}
 
@@ -72,7 +72,7 @@ final class KeyChanges implements AutoCloseable {
     lane.execute(this::pull);
   }
 
-  /** The next change. Only one request at a time. */
+  /** The next change. Only one call may be pending at a time. */
   CompletionStage<Change> next() {
     CompletableFuture<Change> next = new CompletableFuture<>();
     asked = next;

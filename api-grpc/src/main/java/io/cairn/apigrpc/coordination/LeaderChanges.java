@@ -22,7 +22,7 @@ public final class LeaderChanges implements AutoCloseable {
   private final Caller caller;
   private final KeyRange contenders;
 
-  /** The changes of the present leader's key, or of all keys while there is no leader. */
+  /** The changes of the current leader's key, or of all keys while there is no leader. */
   private @Nullable KeyChanges changes;
 
   private boolean closed;
@@ -33,7 +33,7 @@ public final class LeaderChanges implements AutoCloseable {
     this.contenders = contenders;
   }
 
-  /** The next leader or value. Only one request at a time. */
+  /** The next leader or value. Only one call may be pending at a time. */
   public CompletionStage<Leader> next() {
     KeyChanges present = changes;
     return present == null ? search() : following(present);

@@ -58,7 +58,10 @@ public final class ClusterMessages {
     return GeneratedMessages.reply(response.build());
   }
 
-  /** Writes a response with all members; those to list, remove, update and promote are alike. */
+  /**
+   * Writes a response with all members. The responses to list, remove, update and promote have the
+   * same fields.
+   */
   public static Reply members(Members result) {
     MemberListResponse.Builder response =
         MemberListResponse.newBuilder().setHeader(GeneratedMessages.header(result.header()));

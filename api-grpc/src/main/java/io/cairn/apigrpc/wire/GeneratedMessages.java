@@ -19,7 +19,10 @@ final class GeneratedMessages {
 
   private GeneratedMessages() {}
 
-  /** Reads a message. Unknown fields are skipped, because each would become several objects. */
+  /**
+   * Reads a message. Unknown fields are skipped, because each would otherwise become several
+   * objects.
+   */
   static <T extends Message> T parse(Parser<T> parser, Bytes message) {
     try {
       return DiscardUnknownFieldsParser.wrap(parser)
@@ -44,7 +47,7 @@ final class GeneratedMessages {
         .build();
   }
 
-  /** The bytes of a slice, shared. */
+  /** Wraps a slice without copying it. */
   static ByteString bytes(Bytes slice) {
     return UnsafeByteOperations.unsafeWrap(slice.array(), slice.offset(), slice.length());
   }

@@ -25,8 +25,9 @@ public final class HealthMessages {
   }
 
   /**
-   * Writes a {@code HealthListResponse}, of which gRPC for Java has no class: a map from the names
-   * of services to their {@code HealthCheckResponse}. The server as a whole has the empty name.
+   * Writes a {@code HealthListResponse}, for which grpc-java has no class. It is a map from the
+   * names of services to their {@code HealthCheckResponse}. The server as a whole has the empty
+   * name.
    */
   public static Reply statuses(ServingStatus whole) {
     HealthCheckResponse status = HealthCheckResponse.newBuilder().setStatus(whole).build();

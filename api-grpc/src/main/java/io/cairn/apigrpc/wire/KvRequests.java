@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvRequests {
 
-  /** The objects of one comparison or operation, and of its result. */
+  /** The memory for the objects of one comparison or operation, and of its result. */
   private static final int ELEMENT_BYTES = 192;
 
   private KvRequests() {}

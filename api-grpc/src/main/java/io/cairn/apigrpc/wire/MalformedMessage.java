@@ -2,7 +2,7 @@
 package io.cairn.apigrpc.wire;
 
 /**
- * A request's bytes are not a protobuf message. Without a stack trace, because it is the client's
+ * A request's bytes are not a protobuf message. It has no stack trace, because it is the client's
  * error.
  */
 public final class MalformedMessage extends RuntimeException {

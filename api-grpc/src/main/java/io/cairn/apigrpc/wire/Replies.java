@@ -25,10 +25,10 @@ import java.util.function.Function;
  */
 public final class Replies {
 
-  /** Enough for a header and a few small fields. */
+  /** The initial size for a header and a few small fields. */
   private static final int SMALL = 64;
 
-  /** Tag and length before a key-value, seldom more. */
+  /** The usual size of the tag and length before a key-value. */
   private static final int PER_SLICE = 4;
 
   private Replies() {}

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded response message: some bytes of its own, and slices of the store's memory that are
- * copied once, into the transport's buffer.
+ * An encoded response message: some framing bytes, and slices of the store's memory that are copied
+ * once, into the transport's buffer.
  *
  * <p>A reply is written <b>backwards</b>, last field first. Protobuf puts a length before every
  * nested message; when writing backwards, the length is known by the time it is needed, so that a
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reply {
 
   /**
-   * Slices up to this size are copied, which is cheaper than to reference them and write them
+   * Slices up to this size are copied, which is cheaper than referencing them and writing them
    * separately.
    */
   private static final int COPY_MAX = 64;
@@ -94,7 +94,7 @@ public final class Reply {
     putTag(tag);
   }
 
-  /** Prepends a text field, unless it is empty. */
+  /** Prepends a string field, unless it is empty. */
   public void text(int tag, String value) {
     if (!value.isEmpty()) {
       presentBytes(tag, Bytes.utf8(value));
@@ -114,8 +114,8 @@ public final class Reply {
   }
 
   /**
-   * Completes (by writing its beginning) a nested message whose last field was written at {@code
-   * end}.
+   * Prepends the tag and length of a nested message whose content began when {@link #size} was
+   * {@code end}.
    */
   public void message(int tag, long end) {
     reserve(15);
