@@ -27,52 +27,52 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Completes the server's folder after Maven has put the launcher and the libraries into it.
+ * Completes the server's directory after Maven has put the launcher and the libraries into it.
  *
  * <ol>
  *   <li>A Java runtime image, so that running the server needs no JDK.
- *   <li>The native libraries of this platform, unpacked once and for all; the jars that carried
- *       them for fifteen platforms keep only their classes.
- *   <li>Calls whose targets the JVM would generate during each start, as methods: {@link
+ *   <li>The native libraries of this platform, unpacked in advance; the jars that carried them for
+ *       fifteen platforms keep only their classes.
+ *   <li>Ordinary methods in place of call sites that the JVM would link at every start: {@link
  *       StaticCalls}.
- *   <li>The ahead-of-time cache: what the JVM recorded in one training run of the server, which
- *       makes every later start about three times as fast.
+ *   <li>The ahead-of-time cache: recorded in one training run of the server. It makes every later
+ *       start about three times as fast.
  *   <li>The checksums of all files, which {@code install.sh} compares.
  *   <li>The archive, and its own checksum.
  * </ol>
  *
- * <p>Run by the build with the folder, the server's jar, the folder of the training run's classes
- * and the archive's path as arguments.
+ * <p>The arguments are the server's directory, its jar, the directory of the training run's
+ * classes, and the archive's path.
  */
 final class Assemble {
-  /** Java SE, and: allocated bytes for metrics, SRV records, TCP keep-alive, signals. */
+  /** Java SE, plus the modules for allocation metrics, SRV records, TCP keep-alive and signals. */
   private static final String MODULES =
       "java.se,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported";
 
   private static final String NATIVE_SUFFIXES = ".*\\.(so|jnilib|dylib|dll)$";
 
   /**
-   * The ahead-of-time cache takes no classes of signed jars, and the first of them that is needed
-   * has the JVM check the signature, which delays every start by a quarter of a second.
+   * The ahead-of-time cache excludes classes of signed jars. Loading the first of them also makes
+   * the JVM verify the signature, which delays every start by a quarter of a second.
    */
   private static final String SIGNATURES = "META-INF/[^/]+\\.(SF|RSA|DSA|EC)$";
 
   /**
-   * Names BouncyCastle's provider. At the first connection with TLS Java looks for a provider that
-   * the runtime image does not have, and makes this one on the way, with seven hundred classes.
-   * Only encrypted keys need it, and they make it themselves.
+   * This file registers BouncyCastle's provider. At the first TLS connection, Java searches for a
+   * provider that the runtime image lacks, and loads this one with its 700 classes on the way. Only
+   * encrypted keys need it, and that code instantiates it directly.
    */
   private static final String PROVIDERS = "META-INF/services/java\\.security\\.Provider";
 
   /**
-   * Nor does the cache take classes as old as these, or any that implement them, such as all of
-   * Dagger's factories. They have no code, so they are valid as classes of the next version too.
+   * The cache also excludes class files this old, and all classes that implement them, such as
+   * Dagger's factories. These interfaces have no code, so their version can be raised safely.
    */
   private static final String OLD_INTERFACES = "javax/inject/.*\\.class$";
 
   private static final byte OLDEST_CACHED_VERSION = 50;
 
-  /** Where a class file has the lower byte of its version. */
+  /** The offset of the low byte of the major version in a class file. */
   private static final int VERSION_AT = 7;
 
   private static final long STEP_SECONDS_MAX = 900;
@@ -88,7 +88,7 @@ final class Assemble {
 
   private final Path home;
 
-  /** What the cache and the archive of the last build were made of. */
+  /** The file that lists the inputs of the last build's cache and archive. */
   private final Path record;
 
   private Assemble(Path home) {
@@ -104,8 +104,8 @@ final class Assemble {
     assembly.runtime();
     assembly.natives();
     if (arguments[3].equals("none")) {
-      Files.deleteIfExists(assembly.record); // So that the next complete build is one.
-      Files.deleteIfExists(home.resolve("lib/cairn.aot")); // Of other jars.
+      Files.deleteIfExists(assembly.record); // Forces the next full build to redo every step.
+      Files.deleteIfExists(home.resolve("lib/cairn.aot")); // The cache was built for other jars.
       Files.deleteIfExists(home.resolve(CHECKSUMS));
     } else {
       assembly.complete(Path.of(arguments[2]), Path.of(arguments[3]));
@@ -113,7 +113,8 @@ final class Assemble {
   }
 
   private void lib(Path jar) throws IOException {
-    Files.createDirectories(home.resolve("share/container/data")); // Becomes a volume.
+    Files.createDirectories(
+        home.resolve("share/container/data")); // The mount point of the data volume.
     Path copy = home.resolve("lib/cairn.jar");
     Path fresh = home.resolve("lib/cairn.tmp");
     Files.copy(jar, fresh, StandardCopyOption.REPLACE_EXISTING);
@@ -139,12 +140,12 @@ final class Assemble {
     Path runtime = home.resolve("runtime");
     Path release = runtime.resolve("release");
     List<String> wanted = new ArrayList<>(List.of(MODULES.split(",")));
-    // All that a runtime image says of its JDK.
+    // The Java version is all that a runtime image records about its JDK.
     wanted.add("JAVA_VERSION=\"" + System.getProperty("java.version") + "\"");
     if (Files.exists(release)) {
       String made = Files.readString(release);
       if (wanted.stream().allMatch(made::contains)) {
-        return; // By an earlier build with the same JDK.
+        return; // An earlier build made the image with the same JDK.
       }
     }
     delete(runtime);
@@ -161,7 +162,7 @@ final class Assemble {
   private void natives() throws IOException {
     Path target = Files.createDirectories(home.resolve("lib/native"));
     boolean arm = System.getProperty("os.arch").equals("aarch64");
-    // By the ends of their names in the jars, of which some use one name for every platform.
+    // Libraries are matched by path suffix, because some jars use one file name for every platform.
     List<String> wanted =
         List.of(
             arm ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so",
@@ -197,8 +198,9 @@ final class Assemble {
   }
 
   /**
-   * The manifest of a signed jar without the digests of its files; nothing for other jars. Java
-   * would parse the 8000 digests of BouncyCastle at every start, and keep them in the heap.
+   * Returns the manifest of a signed jar without its file digests, and nothing for other jars.
+   * Otherwise Java would parse BouncyCastle's 8000 digests at every start and keep them on the
+   * heap.
    */
   private static Map<String, byte[]> withoutDigests(Path jar) throws IOException {
     try (JarFile file = new JarFile(jar.toFile(), false)) {
@@ -271,7 +273,7 @@ final class Assemble {
     Files.move(rewritten, jar, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Makes what takes a minute, unless the last build made it of the same files. */
+  /** Builds the ahead-of-time cache and the archive, unless their inputs are unchanged. */
   private void complete(Path training, Path archive) throws Exception {
     List<String> last = Files.exists(record) ? Files.readAllLines(record) : List.of();
     restoreTimes(last);
@@ -287,9 +289,8 @@ final class Assemble {
   }
 
   /**
-   * Gives each jar with the content that it had in the last build the time that it had then. The
-   * JVM takes the cache only for jars of the same size and time, and the jars of this build are new
-   * files.
+   * Restores the modification time of each jar that is unchanged since the last build. The JVM
+   * accepts the cache only for jars of the same size and time, and every build writes new files.
    */
   private void restoreTimes(List<String> last) throws IOException {
     for (Path jar : jars()) {
@@ -303,7 +304,7 @@ final class Assemble {
     }
   }
 
-  /** All files that the cache and the archive are made of; jars with their times. */
+  /** Lists the inputs of the cache and the archive, including the modification times of jars. */
   private List<String> inputs(Path training) throws IOException {
     List<String> inputs = new ArrayList<>(List.of(Runtime.version().toString()));
     for (Path tree : List.of(home, training)) {
@@ -341,7 +342,7 @@ final class Assemble {
               home.resolve("bin/cairn").toString(),
               "--data-dir",
               scratch.toString(),
-              // Any free ports: nothing on this machine is to be disturbed, or to disturb.
+              // Use free ports, so that the run cannot conflict with other servers on this machine.
               "--listen-client-urls",
               "http://127.0.0.1:0",
               "--advertise-client-urls",
@@ -358,7 +359,7 @@ final class Assemble {
               "CAIRN_JAVA_OPTIONS",
               "-XX:AOTCacheOutput="
                   + cache
-                  // Profiles are complete when methods are looked at as often as by default.
+                  // The default notification frequencies give complete profiles.
                   + " -XX:Tier0InvokeNotifyFreqLog=7"
                   + " -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=14"
                   + " -Dio.cairn.distribution.training="
@@ -372,7 +373,7 @@ final class Assemble {
     }
   }
 
-  /** In the form of {@code sha256sum}, sorted by name. */
+  /** Writes the checksums in the format of {@code sha256sum}, sorted by name. */
   private void checksums() throws Exception {
     Path list = home.resolve(CHECKSUMS);
     Files.deleteIfExists(list);

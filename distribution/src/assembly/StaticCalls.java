@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Turns what the JVM would generate while the server starts into ordinary methods.
+ * Replaces call sites that the JVM would link during startup with ordinary methods.
  *
  * <p>A switch over patterns, and {@code equals} and {@code hashCode} of a record, are calls whose
  * target the JVM generates when they are first made. The ahead-of-time cache keeps the targets of
@@ -45,7 +45,7 @@ final class StaticCalls {
 
   private final ClassFile format;
 
-  /** For classes whose references are found in {@code jars}. */
+  /** Creates a rewriter for classes whose references resolve in {@code jars}. */
   StaticCalls(List<Path> jars) throws IOException {
     List<URL> places = new ArrayList<>();
     for (Path jar : jars) {
@@ -82,7 +82,9 @@ final class StaticCalls {
     return element instanceof InvokeDynamicInstruction call && (isSwitch(call) || isOfRecord(call));
   }
 
-  /** Whether all cases are types; there are others, such as texts and constants of enums. */
+  /**
+   * Whether the call is a switch whose cases are all types, rather than strings or enum constants.
+   */
   private static boolean isSwitch(InvokeDynamicInstruction call) {
     return isFrom(call, "java.lang.runtime.SwitchBootstraps", "typeSwitch")
         && call.bootstrapArgs().stream()
@@ -99,7 +101,7 @@ final class StaticCalls {
     return bootstrap.owner().equals(ClassDesc.of(type)) && bootstrap.methodName().equals(method);
   }
 
-  /** What is replaced in one class. */
+  /** The replacements in one class. */
   private static final class Replacement implements CodeTransform {
     private record Call(String name, InvokeDynamicInstruction made) {}
 
@@ -146,7 +148,10 @@ final class StaticCalls {
       }
     }
 
-    /** The first case from the given one on that fits; the number of cases if none does. */
+    /**
+     * Emits code that returns the first matching case from the given index on, or the number of
+     * cases if none matches.
+     */
     private static void chooseCase(CodeBuilder code, List<ConstantDesc> cases) {
       Label present = code.newLabel();
       code.aload(0).ifnonnull(present).iconst_m1().ireturn().labelBinding(present);
@@ -159,7 +164,7 @@ final class StaticCalls {
       code.loadConstant(cases.size()).ireturn();
     }
 
-    /** After the record's class and the names of its fields come their getters. */
+    /** The getters follow the record's class and its field names in the bootstrap arguments. */
     private static List<DirectMethodHandleDesc> getters(InvokeDynamicInstruction call) {
       return call.bootstrapArgs().stream().skip(2).map(DirectMethodHandleDesc.class::cast).toList();
     }

@@ -20,10 +20,10 @@ final class Backends {
   }
 
   /**
-   * The backend of a name; no other is created, but all drop-ins are looked at, so that a wrong one
-   * is noticed when it is put there and not when it is first needed.
+   * Returns the backend with this name. No other built-in backend is created. All drop-ins are
+   * checked, so that an invalid one is reported before it is first needed.
    *
-   * @throws StartException if there is none, or if a drop-in is wrong
+   * @throws StartException if there is no such backend, or if a drop-in is invalid
    */
   StorageBackend require(String name) throws StartException {
     Map<String, Provider<StorageBackend>> all = new TreeMap<>(builtIn);

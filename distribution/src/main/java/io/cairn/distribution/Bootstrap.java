@@ -41,7 +41,7 @@ final class Bootstrap {
   /** Asks the member at a peer URL about its cluster. */
   @FunctionalInterface
   interface Inquiry {
-    /** Asks; the stage fails if no response arrives in time. */
+    /** Sends the request. The stage fails if no response arrives in time. */
     CompletionStage<Bytes> ask(String url, long timeoutNanos);
   }
 
@@ -65,7 +65,7 @@ final class Bootstrap {
   }
 
   /**
-   * Decides. Asks other members and may take as long as they do.
+   * Determines the ids. This may block while other members are queried.
    *
    * @throws StartException if the configuration contradicts itself or the cluster
    */
@@ -75,8 +75,8 @@ final class Bootstrap {
   }
 
   /**
-   * The entries with which the log of a new cluster begins; none if {@code self} did not found the
-   * cluster that the configuration describes, so that nothing is made up for a member that joined.
+   * The first log entries of a new cluster. The list is empty if {@code self} did not found the
+   * configured cluster, so that no entries are invented for a member that joined.
    */
   List<ConfigurationChange> firstEntries(MemberIdentity self) {
     Map<String, Long> ids = founders();
@@ -183,8 +183,8 @@ final class Bootstrap {
   }
 
   /**
-   * Keeps a member that lost its directory from voting a second time: a running member knows it
-   * already. If no member responds, all may be starting the new cluster.
+   * Fails if a running member already knows this one, so that a member that lost its directory
+   * cannot vote twice. If no member responds, all may be starting the new cluster.
    */
   private void refuseIfBootstrapped(long clusterId, long self) throws StartException {
     for (Asked asked : askOthers(GUARD_SECONDS)) {
@@ -271,17 +271,17 @@ final class Bootstrap {
     try {
       return match.isSame(urls, others);
     } catch (UnknownHostException e) {
-      return false; // Another member may still have them; else both lists are shown.
+      return false; // Another member may still match. Otherwise the error shows both lists.
     }
   }
 
-  /** A version as a number that grows with it; 0 for none. */
+  /** Maps a version to a number with the same ordering; 0 if there is no version. */
   private static int minor(String version) {
     String[] parts = version.split("\\.", -1);
     return parts.length < 2 ? 0 : 1000 * Integer.parseInt(parts[0]) + Integer.parseInt(parts[1]);
   }
 
-  /** Asks at the other members' URLs what their cluster is like. */
+  /** Requests a description of the cluster from each of the other members. */
   private List<Asked> askOthers(long seconds) {
     List<Asked> asked = new ArrayList<>();
     origin
@@ -294,7 +294,7 @@ final class Bootstrap {
     return asked;
   }
 
-  /** A question that is under way. */
+  /** A request in flight. */
   private record Asked(String url, CompletableFuture<Answer> answer) {}
 
   /**
@@ -310,7 +310,7 @@ final class Bootstrap {
           : new Answer(description, "");
     }
 
-    /** A member that does not respond, or whose response cannot be decoded. */
+    /** The result for a member that does not respond, or whose response cannot be decoded. */
     static Answer without(Throwable failure) {
       Throwable first = failure;
       while (first.getCause() != null) {
@@ -352,7 +352,7 @@ final class Bootstrap {
     return new StartException(message, hints());
   }
 
-  /** The options that are missing, as far as their values show; and the names, if one is wrong. */
+  /** Hints about options that appear to be missing, and about a wrong member name. */
   private List<String> hints() {
     List<String> hints = new ArrayList<>();
     Map<String, List<String>> initial = origin.initial();

@@ -66,8 +66,8 @@ final class ClientService {
   }
 
   /**
-   * Fails if a file that clients' connections need cannot be used. {@link #serve} would find that
-   * too, but only after a new member has made its data directory and waited for the others.
+   * Fails if a file needed for client connections cannot be used. {@link #serve} would detect that
+   * too, but only after a new member has created its data directory and waited for its peers.
    */
   void checkFiles(TlsProvider tls) throws StartException {
     if (config.listen().clientAddresses().stream()
@@ -88,8 +88,8 @@ final class ClientService {
   }
 
   /**
-   * Binds the addresses of clients, if the transport can serve probes and metrics without a store.
-   * Adds to {@code started} what has to be stopped.
+   * Binds the client addresses, if the transport can serve probes and metrics without a store.
+   * Registers the listeners in {@code started}.
    */
   void listen(int connectionsMax, StartedParts started) throws StartException {
     Provider<Transport> provider = transports.get(GrpcTransport.NAME);
@@ -110,7 +110,7 @@ final class ClientService {
   }
 
   /**
-   * Serves {@code store} after {@link #listen}, and adds to {@code started} what has to be stopped.
+   * Serves {@code store} after {@link #listen}, and registers the parts to stop in {@code started}.
    *
    * @return the addresses bound
    */
@@ -151,7 +151,7 @@ final class ClientService {
         : address.getAddress().getHostAddress() + ":" + address.getPort();
   }
 
-  /** The store as clients get it: with an audit log, their calls are recorded. */
+  /** Wraps the store to record client calls, if an audit log is configured. */
   private StoreService served(StoreService store, StartedParts started) throws StartException {
     if (config.audit().isEmpty()) {
       return store;

@@ -30,7 +30,7 @@ import java.util.Set;
  * milliseconds if the host is busy. On one processor a handoff is a context switch.
  */
 final class CollectorAffinity {
-  /** Set by the launcher, where it gives the collector one worker. */
+  /** Set by the launcher when it gives the collector a single worker. */
   private static final String WANTED = "io.cairn.distribution.pinCollector";
 
   private static final Set<String> THREADS = Set.of("VM Thread", "GC Thread#0");
@@ -40,7 +40,7 @@ final class CollectorAffinity {
 
   private CollectorAffinity() {}
 
-  /** Pins the threads if the launcher asks for it. The server runs without, too. */
+  /** Pins the threads if the launcher requests it. The server also works without pinning. */
   static void pinIfWanted(EventLog log) {
     if (!Boolean.getBoolean(WANTED)) {
       return;
@@ -57,7 +57,10 @@ final class CollectorAffinity {
     }
   }
 
-  /** The process may use this one, and members on one machine tend to get different ones. */
+  /**
+   * Returns the current CPU. The process is allowed to use it, and members on one machine tend to
+   * get different ones.
+   */
   private static int currentProcessor() throws IOException {
     String stat = Files.readString(Path.of("/proc/thread-self/stat"), ISO_8859_1);
     return Integer.parseInt(
@@ -71,7 +74,8 @@ final class CollectorAffinity {
         if (THREADS.contains(Files.readString(thread.resolve("comm"), ISO_8859_1).strip())) {
           found.add(Integer.valueOf(String.valueOf(thread.getFileName())));
           if (found.size() == THREADS.size()) {
-            return found; // They are among the first. Later threads may end while they are read.
+            return found; // These threads are among the first. Later threads may exit while they
+            // are being read.
           }
         }
       }

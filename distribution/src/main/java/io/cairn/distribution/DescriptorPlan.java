@@ -6,40 +6,47 @@ import io.cairn.spi.storage.StorageOptions;
 
 /**
  * Divides the file descriptors of the process. A member without a free descriptor cannot write its
- * files and ends; so clients get only those that the other parts never need.
+ * files and exits, so clients get only the descriptors that the other parts never need.
  *
  * @param clients how many connections clients may have
  * @param peers how many connections other members may have to this one
  * @param engineFiles how many data files a storage engine may keep open
  */
 record DescriptorPlan(int clients, int peers, int engineFiles) {
-  /** Java, its libraries, event loops and the event log; about 90 when the server has started. */
+  /**
+   * Descriptors for the JVM, its libraries, event loops and the event log; about 90 after startup.
+   */
   private static final int PROCESS = 128;
 
-  /** Segments of the consensus log: up to 512 MiB while a state is sent, and those made ready. */
+  /**
+   * Descriptors for log segments: up to 512 MiB while a snapshot is sent, plus preallocated ones.
+   */
   private static final int LOG = 48;
 
-  /** One engine serves while the next one is built from another member's state. */
+  /** One engine serves while the next one is built from a snapshot. */
   private static final int ENGINES = 2;
 
-  /** What an engine has open beside its data: locks, directories, files being written. */
+  /**
+   * The descriptors of an engine apart from its data files: locks, directories, files being
+   * written.
+   */
   private static final int ENGINE_OWN = 24;
 
   private static final int ENGINE_FILES_MAX = 1000;
 
-  /** To other members: three for each, and attempts to reach it at a new address. */
+  /** Outgoing peer connections: three per member, plus attempts to reach a new address. */
   private static final int DIALED = 32;
 
-  /** Three for each member of a cluster of five, and again while they reconnect. */
+  /** Three connections per peer in a cluster of five, doubled for reconnects. */
   private static final int PEERS_MIN = 24;
 
   private static final int PEERS_MAX = 256;
   private static final int CLIENTS_MIN = 16;
 
-  /** For the engine's files, and for the connections of members. */
+  /** The divisor for the shares of engine files and of peer connections. */
   private static final int SHARE = 16;
 
-  /** For a process of its own. */
+  /** The plan for a server that has the process to itself. */
   static DescriptorPlan ofThisProcess() {
     return of(ProcessLimits.openFiles());
   }
@@ -60,9 +67,9 @@ record DescriptorPlan(int clients, int peers, int engineFiles) {
   }
 
   /**
-   * Refuses to go on with fewer descriptors than a member needs.
+   * Fails if there are fewer descriptors than a member needs.
    *
-   * @throws StartException that says how many are missing
+   * @throws StartException with the number of missing descriptors
    */
   void requireEnough() throws StartException {
     if (clients < CLIENTS_MIN) {

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The founders of a cluster that a new member has found. They are kept in its data directory: the
- * first entries of its log follow from them, and a member that starts again before it has a log
- * might find others.
+ * The founders of a cluster that a new member has discovered. They are stored in its data
+ * directory, because its first log entries are derived from them. A member that restarts before it
+ * has a log might otherwise discover different founders.
  *
  * @param self the name that this member has among them
  * @param origin the founders
@@ -22,12 +22,12 @@ record DiscoveredOrigin(String self, Origin origin) {
   private static final String FOLDER = "discovery";
   private static final String FILE = FOLDER + "/founders";
 
-  /** Keeps it, before the member has an identity. */
+  /** Stores the founders. This must happen before the member has an identity. */
   void write(Disk disk) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("token ").append(origin.token()).append('\n');
     text.append("self ").append(self).append('\n');
-    // URLs have no spaces, names may.
+    // URLs cannot contain spaces, but names can.
     origin
         .initial()
         .forEach((name, urls) ->
@@ -41,7 +41,7 @@ record DiscoveredOrigin(String self, Origin origin) {
     SmallFile.replace(disk, FILE, text.toString());
   }
 
-  /** What an earlier start has kept; empty if the configuration names the founders. */
+  /** Reads the founders stored by an earlier start; empty if the configuration names them. */
   static Optional<DiscoveredOrigin> read(Disk disk, Origin configured) throws IOException {
     if (!disk.exists(FILE)) {
       return Optional.empty();

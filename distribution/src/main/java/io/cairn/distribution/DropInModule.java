@@ -6,10 +6,13 @@ import dagger.Provides;
 import dagger.multibindings.IntoSet;
 import io.cairn.distribution.config.ServerConfig;
 
-/** Lets operators add storage backends as jars; a distribution without it is fixed when built. */
+/**
+ * Lets operators add storage backends as jars. Without this module, the backends are fixed at build
+ * time.
+ */
 @Module
 public interface DropInModule {
-  /** From the folder that the configuration names. */
+  /** Loads drop-ins from the configured directory. */
   @Provides
   @IntoSet
   static PluginLoader dropIns(ServerConfig config) {

@@ -20,16 +20,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A server within this JVM, for tests and for programs of one process. It is the same server as
- * that of the package, with the same options; the environment's variables do not count.
+ * A server within this JVM, for tests and for single-process applications. It is the same server as
+ * the packaged one, with the same options; environment variables are ignored.
  *
- * <p>Several may run in one JVM, each in a data directory of its own. Whatever makes a server end
- * its process, such as a disk that fails to sync, ends this JVM.
+ * <p>Several may run in one JVM, each in its own data directory. A fatal error of the server, such
+ * as a failed disk sync, terminates this JVM.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, {@link #close} from one.
  */
 public final class EmbeddedServer implements AutoCloseable {
-  /** Of equal options the last counts, so callers may say otherwise. */
+  /** The last occurrence of an option wins, so callers can override these. */
   private static final List<String> FREE_LOCAL_PORTS =
       List.of(
           "--listen-client-urls=http://127.0.0.1:0",
@@ -46,19 +46,19 @@ public final class EmbeddedServer implements AutoCloseable {
   }
 
   /**
-   * Starts the default distribution's server and returns when it serves.
+   * Starts the default distribution's server and returns when it is ready.
    *
-   * @param options as on the command line of the server; where they name no addresses it listens on
+   * @param options as on the command line of the server; without addresses, the server listens on
    *     free ports of 127.0.0.1
    * @throws StartException if it cannot start; nothing is left running then
-   * @throws io.cairn.distribution.config.ConfigException if the options are wrong
+   * @throws io.cairn.distribution.config.ConfigException if the options are invalid
    */
   public static EmbeddedServer start(String... options) throws StartException {
     return start(
         (config, log) -> DaggerServerComponent.factory().create(config, log).server(), options);
   }
 
-  /** The same with a server of other parts, as {@link Main#run} takes it. */
+  /** Starts a server built from other modules; see {@link Main#run}. */
   public static EmbeddedServer start(Main.Assembly assembly, String... options)
       throws StartException {
     NettyVersion.check();
@@ -82,7 +82,7 @@ public final class EmbeddedServer implements AutoCloseable {
     return new EmbeddedServer(server, clientUrl(config.listen().clientAddresses(), bound));
   }
 
-  /** The first address of the network; a Unix socket only if there is none. */
+  /** Returns the first TCP address, or a Unix socket if there is none. */
   private static URI clientUrl(List<ListenAddress> wanted, List<InetSocketAddress> bound) {
     for (int i = 0; i < bound.size(); i++) {
       InetSocketAddress address = bound.get(i);
@@ -101,14 +101,15 @@ public final class EmbeddedServer implements AutoCloseable {
             + file);
   }
 
-  /** The store itself, without a network between. Not to be asked after {@link #close}. */
+  /** The store, for in-process calls. It must not be used after {@link #close}. */
   public StoreService store() {
     return server.store();
   }
 
   /**
-   * Publishes what the server measures through {@code telemetry} until it is closed. Not needed for
-   * the one that {@link io.opentelemetry.api.GlobalOpenTelemetry} held when the server started.
+   * Publishes the server's metrics through {@code telemetry} until the server is closed. This is
+   * not needed for the instance that {@link io.opentelemetry.api.GlobalOpenTelemetry} held when the
+   * server started.
    */
   public void publishMetrics(OpenTelemetry telemetry) {
     server.metrics().publish(telemetry);
@@ -116,9 +117,9 @@ public final class EmbeddedServer implements AutoCloseable {
 
   /**
    * Calls {@code listener} for each change of {@code keys} from now on, once and in order, on a
-   * thread of its own.
+   * dedicated thread.
    *
-   * @return ends the watch when it is closed; {@link #close} of the server does so too
+   * @return a handle that cancels the watch when it is closed; closing the server also cancels it
    */
   public KeyWatch watch(KeyRange keys, Consumer<KeyWatch.Change> listener) {
     KeyWatch watch = new KeyWatch(store().watch(), keys, listener);
@@ -127,12 +128,12 @@ public final class EmbeddedServer implements AutoCloseable {
     return watch;
   }
 
-  /** Where clients of etcd's API reach the store, such as {@code http://127.0.0.1:37163}. */
+  /** The URL for etcd clients, such as {@code http://127.0.0.1:37163}. */
   public URI clientUrl() {
     return clientUrl;
   }
 
-  /** Stops the server, and returns when nothing of it runs any more. */
+  /** Stops the server, and returns when it has stopped completely. */
   @Override
   public void close() {
     watches.forEach(KeyWatch::close);

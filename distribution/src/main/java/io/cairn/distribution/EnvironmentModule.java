@@ -37,46 +37,45 @@ import java.util.Set;
 /** The real clock, threads, files and log. */
 @Module
 public interface EnvironmentModule {
-  /** What a message between members may hold beside the largest request. */
+  /** The space in a peer message in addition to the largest request. */
   int MESSAGE_ROOM_BYTES = 4 << 20;
 
   /**
-   * What a member accepts from others, and sends to them, however small the largest request of its
-   * own clients is: others may have another limit, for example while it is being changed member by
-   * member, and log and store keep what was written under a former one. An entry of the log has at
-   * most 14 MiB.
+   * The minimum size limit for peer messages, regardless of this member's request limit. Peers may
+   * have another limit, for example during a rolling change, and the log and the store keep data
+   * written under an earlier limit. A log entry has at most 14 MiB.
    */
   int MESSAGE_BYTES_MIN = 18 << 20;
 
-  /** Lanes are threads. */
+  /** Each lane runs on a thread. */
   @Binds
   Scheduler scheduler(ThreadLanes lanes);
 
-  /** None, unless the distribution has a module with some. */
+  /** The drop-in loaders; empty unless a module contributes one. */
   @Multibinds
   Set<PluginLoader> dropIns();
 
-  /** Further measurements that a distribution publishes; none, unless a module has some. */
+  /** Additional metrics of a distribution; empty unless a module contributes some. */
   @Multibinds
   Set<MetricSource> metricSources();
 
-  /** Without a module that has it, every client may do everything. */
+  /** Optional access control. Without it, every client may do everything. */
   @BindsOptionalOf
   AccessControl access();
 
-  /** Goes with access control. */
+  /** The authenticator that accompanies access control. */
   @BindsOptionalOf
   Authenticator authenticator();
 
-  /** Without a module that has it, each stopped member counts as one that others rely on. */
+  /** Optional. Without a binding, every stopped member is assumed to have peers that rely on it. */
   @BindsOptionalOf
   StoppedMember stoppedMember();
 
-  /** Files are files. */
+  /** Uses the real file system. */
   @Binds
   Disk disk(FileDisk disk);
 
-  /** Traces requests if the operator wants that. */
+  /** Traces requests if tracing is enabled. */
   @Provides
   @Singleton
   static RequestTracer tracer(ServerConfig config) {
@@ -95,7 +94,7 @@ public interface EnvironmentModule {
     return SplitMixRng.unpredictable();
   }
 
-  /** A process that goes wrong ends. */
+  /** Terminates the process after a fatal error. */
   @Binds
   ProcessExit exit(StorageFailureExit exit);
 
@@ -134,8 +133,7 @@ public interface EnvironmentModule {
     PeerNetworkOptions options =
         PeerNetworkOptions.standard(
                 advertised,
-                // An entry of the largest request, or a part of a state, with room for what is
-                // around.
+                // The largest entry or snapshot part, plus its envelope.
                 config.listen().transport().requestBytesMax() + MESSAGE_ROOM_BYTES,
                 config.cluster().electionMillis())
             .withMessagesUpTo(MESSAGE_BYTES_MIN)
@@ -159,7 +157,7 @@ public interface EnvironmentModule {
     return config.login().withHeapBytes(budget == 0 ? heapBytes : Math.min(heapBytes, budget / 2));
   }
 
-  /** Known once the member's directory is open. */
+  /** Available once the member's directory is open. */
   @Provides
   static ConsensusOptions consensusOptions(MemberHome home) {
     return home.consensusOptions();

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
  * @param name the member's name
  * @param origin the configured origin
  * @param inquiry asks other members
- * @param certificateName receives the name that the certificates of other members have to be for,
- *     if it is not the host of their URL
- * @param stopRequested ends the wait for other members
+ * @param certificateName receives the name that the certificates of other members must match, if it
+ *     is not the host of their URL
+ * @param stopRequested cancels the wait for other members
  */
 record Founding(
     String name,
@@ -28,7 +28,7 @@ record Founding(
     CompletableFuture<?> stopRequested,
     EventLog log) {
 
-  /** For a member without an identity. May take as long as the other founders need to come. */
+  /** Bootstraps a member without an identity. This may block until the other founders appear. */
   Bootstrap begin(Disk disk) throws StartException, IOException {
     DiscoveredOrigin found =
         switch (origin.discovery()) {
@@ -52,7 +52,7 @@ record Founding(
     return bootstrap(found);
   }
 
-  /** For a member that has an identity: nothing is looked for again. */
+  /** Bootstraps a member that has an identity, without repeating discovery. */
   Bootstrap known(Disk disk) throws IOException {
     return bootstrap(
         DiscoveredOrigin.read(disk, origin).orElseGet(() -> new DiscoveredOrigin(name, origin)));

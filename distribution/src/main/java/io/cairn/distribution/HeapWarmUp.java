@@ -4,9 +4,9 @@ package io.cairn.distribution;
 import java.lang.ref.Reference;
 
 /**
- * Has the garbage collector do its one-time work before clients and members are served.
+ * Makes the garbage collector do its one-time work before clients and members are served.
  *
- * <p>The objects of the start live as long as the process, so a full collection moves them to the
+ * <p>Objects created at startup live as long as the process, so a full collection moves them to the
  * old generation. Otherwise the first collections would copy them while requests wait.
  *
  * <p>A virtual machine can take 5 ms or more to provide a region of the heap at its first use. So
@@ -17,7 +17,7 @@ final class HeapWarmUp {
   /** Set by the launcher: the allocation after which the collector has promoted an object. */
   private static final String MEGABYTES = "io.cairn.distribution.warmUpMegabytes";
 
-  /** Far below half a region, from which on an array would bypass the young generation. */
+  /** Far below half a region, the size at which an array bypasses the young generation. */
   private static final int ARRAY_BYTES = 16 << 10;
 
   private HeapWarmUp() {}

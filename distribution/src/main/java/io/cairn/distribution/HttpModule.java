@@ -9,10 +9,10 @@ import io.cairn.apihttp.HttpSettings;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.networkgrpc.PeerPages;
 
-/** HTTP alongside gRPC, as the configuration wants it. */
+/** Serves HTTP alongside gRPC, as configured. */
 @Module(includes = HttpApiModule.class)
 public interface HttpModule {
-  /** Some pages are on the port for members, too. */
+  /** Some endpoints are also served on the peer port. */
   @Binds
   PeerPages pages(MemberPages pages);
 

@@ -15,10 +15,10 @@ import java.util.TreeSet;
 
 /**
  * Finds addresses that an operator has changed without effect: {@code --initial-cluster} and {@code
- * --initial-advertise-peer-urls} count at the first start of a member only.
+ * --initial-advertise-peer-urls} apply only to the first start of a member.
  */
 final class IgnoredOrigin {
-  /** The default, which stands there when the options are left out, as they may be. */
+  /** The default when the options are omitted, which is allowed. */
   private static final String DEFAULT_URL = "http://localhost:2380";
 
   private IgnoredOrigin() {}

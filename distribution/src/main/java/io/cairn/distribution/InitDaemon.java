@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells systemd when the server is ready, so that units of {@code Type=notify}, as etcd's packages
- * install them, can start this server too. It is one datagram to the socket that the environment
- * names, as in sd_notify(3).
+ * install them, can start this server too. It sends one datagram to the socket named in the
+ * environment, as in sd_notify(3).
  */
 final class InitDaemon {
   /** The environment variable that names the socket; absent if no service manager waits. */
@@ -23,9 +23,9 @@ final class InitDaemon {
 
   /**
    * Reports that the server accepts clients. A failure is only logged: a service manager that waits
-   * for the report ends the server after its own timeout.
+   * for the report kills the server after its own timeout.
    *
-   * @param address a path, or a name in Linux's abstract namespace behind {@code @}
+   * @param address a path, or a name in Linux's abstract namespace prefixed with {@code @}
    */
   static void tellReady(@Nullable String address, EventLog log) {
     if (address == null || address.isEmpty()) {

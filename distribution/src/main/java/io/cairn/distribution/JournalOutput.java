@@ -10,15 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Log lines as entries of systemd's journal, each with the priority of its level, so that {@code
- * journalctl -p warning} finds what matters. Lines that the journal does not take go to {@code
- * fallback}.
+ * Writes log lines to systemd's journal with the priority of their level, so that {@code journalctl
+ * -p warning} works. Lines that the journal rejects go to {@code fallback}.
  */
 final class JournalOutput extends OutputStream {
-  /** Where the journal takes entries; see its documentation on the native protocol. */
+  /** The socket of the journal's native protocol. */
   static final String SOCKET = "/run/systemd/journal/socket";
 
-  /** Levels as a line begins with them, and their priorities in syslog(3). */
+  /** The level markers at the start of a line, and their syslog(3) priorities. */
   private static final List<Priority> PRIORITIES =
       List.of(
           new Priority("debug", 7),
@@ -28,7 +27,7 @@ final class JournalOutput extends OutputStream {
 
   private static final int INFORMATION = 6;
 
-  /** The level stands before anything that a user has chosen. */
+  /** The level precedes any user-supplied text. */
   private static final int HEAD_BYTES = 80;
 
   private final String socket;
@@ -60,7 +59,7 @@ final class JournalOutput extends OutputStream {
     ByteArrayOutputStream entry = new ByteArrayOutputStream(end + HEAD_BYTES);
     entry.writeBytes(
         ("SYSLOG_IDENTIFIER=cairn\nPRIORITY=" + priority(line) + "\nMESSAGE=").getBytes(UTF_8));
-    entry.write(line, 0, end); // It has no line break within, so it cannot begin another field.
+    entry.write(line, 0, end); // The line contains no newline, so it cannot start another field.
     entry.write('\n');
     return entry.toByteArray();
   }

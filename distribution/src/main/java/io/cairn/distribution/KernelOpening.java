@@ -120,7 +120,7 @@ final class KernelOpening {
                   tracer,
                   config.limits().warnings(),
                   time,
-                  // A budget that the operator has set is for the whole process.
+                  // A configured budget covers the whole process.
                   config.memoryBytes() == 0
                       ? borrowed -> MemoryPlan.spareBytes(SystemMemory.read(), borrowed)
                       : SpareMemory.NONE));

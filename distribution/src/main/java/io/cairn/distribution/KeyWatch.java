@@ -22,30 +22,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notifies a listener of every change of some keys, once and in order.
  *
- * <p>The listener runs on a thread of its own and may block: the store keeps the revision numbers
+ * <p>The listener runs on a dedicated thread and may block: the store keeps the revision numbers
  * for it, and no values. If a compaction removes events that a slow listener has not received yet,
- * or if the listener throws, the watch ends. {@link #ended} has the reason then, and so has the
- * thread's handler of uncaught exceptions, which prints it by default.
+ * or if the listener throws, the watch ends. {@link #ended} then reports the cause, and so does the
+ * thread's uncaught exception handler, which prints it by default.
  */
 public final class KeyWatch implements AutoCloseable {
   /**
    * A change of one key.
    *
    * @param deletion whether the key was deleted; otherwise it was put
-   * @param kv the key with its new value; of a deletion the key and the revision only
+   * @param kv the key with its new value; for a deletion, only the key and the revision
    */
   public record Change(boolean deletion, KeyValue kv) {}
 
   private final Consumer<Change> listener;
   private final WatchStream stream;
-  // Released by the store when there may be a message again, and by close.
+  // Released by the store when a message may be available, and by close.
   private final Semaphore wakes = new Semaphore(0);
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Thread thread;
-  // Written by the thread that closes, read by the watch's own, which that then awaits.
+  // Written by the closing thread, which then joins the watch thread that reads it.
   private volatile boolean closed;
 
-  /** Returns when the watch is in place, so that it sees all later changes. */
+  /** Returns when the watch is established, so that it sees all later changes. */
   KeyWatch(WatchService watches, KeyRange keys, Consumer<Change> listener) {
     this.listener = listener;
     stream = watches.open(Caller.LOCAL, wakes::release);
@@ -56,7 +56,8 @@ public final class KeyWatch implements AutoCloseable {
   }
 
   /**
-   * Completes when the listener is not called any more; exceptionally unless that was asked for.
+   * Completes when the listener will not be called again; exceptionally unless the watch was
+   * closed.
    */
   public CompletionStage<Void> ended() {
     return ended.minimalCompletionStage();
@@ -66,7 +67,7 @@ public final class KeyWatch implements AutoCloseable {
     return ended.isDone();
   }
 
-  /** Ends the watch. When this returns the listener has returned too, unless it called this. */
+  /** Cancels the watch and waits for the listener to return, unless the listener is the caller. */
   @Override
   public void close() {
     closed = true;

@@ -69,11 +69,11 @@ final class LibraryLog extends Handler {
 
   @Override
   public void flush() {
-    // The member's log keeps nothing back.
+    // The member's log does not buffer.
   }
 
   @Override
   public void close() {
-    // The member's log is not this handler's to close.
+    // This handler does not own the member's log.
   }
 }

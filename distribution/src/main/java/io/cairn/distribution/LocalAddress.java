@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the address that connections to other members are to come from. */
+/** Finds the source address for connections to other members. */
 final class LocalAddress {
   private LocalAddress() {}
 
@@ -33,7 +33,7 @@ final class LocalAddress {
       InetAddress address = InetAddress.getByName(host);
       return address.isLoopbackAddress() || address.isAnyLocalAddress() ? null : address;
     } catch (UnknownHostException e) {
-      return null; // such as 999.1.1.1, which is unreachable for other members, too
+      return null; // An invalid address such as 999.1.1.1, which peers cannot reach either.
     }
   }
 

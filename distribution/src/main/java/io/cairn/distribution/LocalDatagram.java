@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Datagrams to sockets of the file system, by which systemd hears of services. The JDK has none,
- * Netty has.
+ * Sends datagrams to Unix domain sockets, as systemd requires. It uses Netty, because the JDK does
+ * not support them.
  */
 final class LocalDatagram {
-  /** Together two seconds. */
+  /** The attempts take two seconds in total. */
   private static final int ATTEMPTS_MAX = 40;
 
   private static final long PAUSE_NANOS = 50_000_000;
@@ -24,7 +24,7 @@ final class LocalDatagram {
   /**
    * Sends {@code message}, and waits up to two seconds while the receiver's queue is full.
    *
-   * @param address a path, or a name in Linux's abstract namespace behind {@code @}
+   * @param address a path, or a name in Linux's abstract namespace prefixed with {@code @}
    */
   static void send(String address, byte[] message) throws IOException {
     if (!address.startsWith("/") && !address.startsWith("@")) {

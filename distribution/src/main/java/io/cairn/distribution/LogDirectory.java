@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Where the member's log lies. With {@code --wal-dir} that is a directory of the operator's choice,
- * such as one on a disk of its own, and {@code member/wal} a symbolic link to it: whatever reads
- * the log finds it through the link, and a start without the option does too.
+ * The directory of the member's log. With {@code --wal-dir} the operator chooses it, for example on
+ * a dedicated disk, and {@code member/wal} is a symbolic link to it. Every reader finds the log
+ * through the link, as does a start without the option.
  */
 final class LogDirectory {
   private final Path link;
@@ -26,10 +26,10 @@ final class LogDirectory {
   }
 
   /**
-   * Makes the link of a new member, and checks that of an old one.
+   * Creates the link for a new member, or checks it for an existing one.
    *
    * @param wanted the directory that the operator has named, if any
-   * @throws StartException if the log lies elsewhere, or its directory is gone or in use
+   * @throws StartException if the log is elsewhere, or its directory is gone or in use
    */
   void prepare(Optional<Path> wanted) throws IOException, StartException {
     if (Files.isSymbolicLink(link) && !Files.isDirectory(link)) {
@@ -42,7 +42,7 @@ final class LogDirectory {
     }
     Path target = wanted.get().toAbsolutePath().normalize();
     if (isLink(target)) {
-      return; // Where it lies anyway; scripts for etcd name it.
+      return; // This is the default location, which scripts for etcd often name.
     }
     if (Files.isDirectory(link)) {
       if (!Files.isDirectory(target) || !Files.isSameFile(link, target)) {
@@ -63,8 +63,8 @@ final class LogDirectory {
   }
 
   /**
-   * The refusal of a member that has run and has no log. It would vote and accept entries as if it
-   * had never acknowledged any.
+   * The error for a member that has run before but has no log. Such a member would vote and accept
+   * entries as if it had never acknowledged any.
    *
    * @param wanted the directory that the operator has named, if any
    */
@@ -91,8 +91,8 @@ final class LogDirectory {
   }
 
   /**
-   * Removes the log of a member that begins anew, and the link to it. What else lies in a directory
-   * that the operator has chosen stays.
+   * Removes the log of a member that starts from scratch, and the link to it. Other files in an
+   * operator's directory are kept.
    *
    * @param isOfLog whether a file of that name belongs to the log
    */
@@ -110,7 +110,7 @@ final class LogDirectory {
     }
   }
 
-  /** A file system's own {@code lost+found} may be there; segments of another member may not. */
+  /** The directory may contain {@code lost+found}, but not the segments of another member. */
   private static void requireUnused(Path target) throws IOException, StartException {
     try (Stream<Path> files = Files.list(target)) {
       if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {

@@ -28,17 +28,17 @@ import java.util.function.Function;
 
 /** The server's process. */
 public final class Main {
-  /** Names the folder of the classes of the training run; set by the build only. */
+  /** The property with the directory of the training run's classes. Only the build sets it. */
   private static final String TRAINING = "io.cairn.distribution.training";
 
   private static final String TRAINING_RUN = "io.cairn.distribution.training.AotTrainingRun";
 
   private Main() {}
 
-  /** Puts a server together; how a distribution says what it is made of. */
+  /** Assembles a server from the modules of a distribution. */
   @FunctionalInterface
   public interface Assembly {
-    /** A server for a configuration, not started, that logs to {@code log}. */
+    /** Creates a server that logs to {@code log}, without starting it. */
     Server server(ServerConfig config, EventLog log);
   }
 
@@ -49,7 +49,7 @@ public final class Main {
         (config, log) -> DaggerServerComponent.factory().create(config, log).server());
   }
 
-  /** Runs a server until a signal stops it; ends the process if the server cannot run. */
+  /** Runs a server until a signal stops it. Exits if the server cannot run. */
   public static void run(List<String> arguments, Assembly assembly) {
     NameCache.disable();
     JsseSettings.apply();
@@ -91,7 +91,7 @@ public final class Main {
     return serve(config, log, assembly);
   }
 
-  /** Logs what the configuration does not do, or does otherwise than it says. */
+  /** Logs the options that are ignored or adjusted. */
   static void logNotices(Configuration configuration, EventLog log) {
     for (Configuration.Notice notice : configuration.notices()) {
       log.log(
@@ -134,7 +134,7 @@ public final class Main {
       last.raise();
       return 0;
     } catch (StartException e) {
-      return 1; // The server has logged why.
+      return 1; // The server has logged the cause.
     } catch (Exception | LinkageError e) {
       log.log(Level.FATAL, "failed to start", field("error", e));
       return 1;
@@ -142,8 +142,8 @@ public final class Main {
   }
 
   /**
-   * Loads the training run from outside the class path, which has to be the one of later starts:
-   * the JVM ignores the cache otherwise.
+   * Loads the training run from outside the class path. The class path must equal that of later
+   * starts, or the JVM ignores the cache.
    */
   private static void train(
       Path folder, ServerConfig config, Function<ServerConfig, Server> servers) throws Exception {
@@ -155,7 +155,7 @@ public final class Main {
     }
   }
 
-  /** A log that goes where the configuration says. */
+  /** Opens the event log on the configured outputs. */
   static EventLog open(ServerConfig.Log config) throws IOException {
     List<OutputStream> outputs = new ArrayList<>();
     for (String output : config.outputs()) {
@@ -180,7 +180,7 @@ public final class Main {
     return new FileOutputStream(FileDescriptor.err);
   }
 
-  @SuppressWarnings("resource") // The process's own streams stay open.
+  @SuppressWarnings("resource") // The standard streams stay open.
   private static void write(FileDescriptor descriptor, String text) {
     try {
       new FileOutputStream(descriptor).write(text.getBytes(StandardCharsets.UTF_8));

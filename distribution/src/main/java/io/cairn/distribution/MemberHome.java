@@ -24,8 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member's data directory while the server runs: locked against others, and known to belong to
- * this member of this cluster and to this backend.
+ * The member's data directory while the server runs. It is locked, and verified to belong to this
+ * member, cluster and backend.
  */
 @Singleton
 final class MemberHome implements AutoCloseable {
@@ -33,8 +33,8 @@ final class MemberHome implements AutoCloseable {
   private static final int REQUEST_MILLIS = 5_000;
 
   /**
-   * About half of what a network of a gigabit carries, so that a member which is brought up to date
-   * takes from clients neither the network nor all of a processor.
+   * About half of a gigabit link, so that a snapshot transfer leaves network and CPU capacity for
+   * clients.
    */
   private static final long SNAPSHOT_BYTES_PER_SECOND_MAX = 64L << 20;
 
@@ -46,7 +46,7 @@ final class MemberHome implements AutoCloseable {
   private @Nullable DirectoryLock lock;
   private @Nullable MemberIdentity identity;
 
-  /** The identity of a new member as its directory has it, until the first start is recorded. */
+  /** The stored identity of a new member, until its first start is recorded. */
   private @Nullable MemberIdentity unstarted;
 
   private List<Member> joinedMembers = List.of();
@@ -67,10 +67,10 @@ final class MemberHome implements AutoCloseable {
   }
 
   /**
-   * Opens the directory, making it if there is none.
+   * Opens the directory, creating it if necessary.
    *
    * @param founding determines the member's ids if there is none
-   * @param durable whether the storage backend keeps anything over a restart
+   * @param durable whether the storage backend keeps its data across restarts
    * @throws StartException naming the directory and what is wrong with it
    */
   void open(Founding founding, boolean durable) throws StartException {
@@ -79,7 +79,7 @@ final class MemberHome implements AutoCloseable {
       disk.createDirectories("");
       MemberDirectory directory = directory();
       LogDirectory logDirectory = new LogDirectory(config.dataDir(), disk);
-      // Before the lock, which would leave a file in a directory that is not Cairn's.
+      // Check before locking, which would leave a file in a directory that is not Cairn's.
       var _ = directory.read();
       disk.createDirectories(MemberDirectory.MEMBER);
       lock = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
@@ -131,9 +131,9 @@ final class MemberHome implements AutoCloseable {
   }
 
   /**
-   * Records the first start of a new member, once it has a log. A start that fails before leaves a
-   * directory on which nothing depends, so the next one may have other options. To be called before
-   * other members or clients can reach this one.
+   * Records the first start of a new member, once it has a log. A start that fails earlier leaves a
+   * directory on which nothing depends, so the next one may have other options. This must be called
+   * before other members or clients can reach this one.
    *
    * @throws StartException if the directory cannot be written
    */
@@ -150,7 +150,7 @@ final class MemberHome implements AutoCloseable {
     unstarted = null;
   }
 
-  /** Whether nothing depends on what the directory holds, so that it can be removed. */
+  /** Whether nothing depends on the directory's contents, so that they can be removed. */
   private boolean beginsAnew(MemberIdentity found, boolean durable) throws IOException {
     if (found.boot() == 0) {
       log.warn(
@@ -194,7 +194,7 @@ final class MemberHome implements AutoCloseable {
     return known;
   }
 
-  /** What consensus is to know of this member. */
+  /** The consensus options of this member. */
   ConsensusOptions consensusOptions() {
     MemberIdentity self = identity();
     ServerConfig.Cluster cluster = config.cluster();
@@ -217,7 +217,7 @@ final class MemberHome implements AutoCloseable {
         cluster.hastensFirstElection());
   }
 
-  /** etcd's request timeout: five seconds and two elections. */
+  /** etcd's request timeout: five seconds and two election timeouts. */
   static int requestTimeoutMillis(ServerConfig.Cluster cluster) {
     return REQUEST_MILLIS + REQUEST_ELECTIONS * cluster.electionMillis();
   }

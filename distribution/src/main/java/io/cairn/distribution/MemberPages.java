@@ -10,7 +10,7 @@ import jakarta.inject.Singleton;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The pages of the HTTP API that the port for members has. */
+/** The HTTP endpoints that are served on the peer port. */
 @Singleton
 final class MemberPages implements PeerPages {
   private final HttpApi api;

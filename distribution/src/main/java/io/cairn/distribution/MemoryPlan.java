@@ -13,10 +13,11 @@ import io.cairn.kernel.options.KernelOptions;
  * @param unflushedBytes how much published state may wait for the engine
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the bytes of proposals that may wait for the log or for applying; beyond that
- *     proposals are refused. Each takes twice its bytes: the request that it was made of stays in
- *     memory with it. Large requests wait before they are proposed, and take as much at most
- * @param waitingProposals the same as a number, for small ones: the call of a client takes {@link
- *     #CALL_BYTES}
+ *     proposals are refused. Each takes twice its bytes: the request that it was built from stays
+ *     in memory with it. Large requests wait before they are proposed, and take at most the same
+ *     amount
+ * @param waitingProposals the limit on their number, which matters for small ones: each client call
+ *     takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network
  *     buffers. The value cache shrinks to make room for it
  * @param dataBytesMax the largest quota that memory permits; {@link Long#MAX_VALUE} if the data is
@@ -32,29 +33,37 @@ record MemoryPlan(
     long dataBytesMax) {
   private static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
-  /** Seconds of writes at the highest rate. A watcher that is further behind reads the engine. */
+  /**
+   * Enough for several seconds of writes at the highest rate. A watcher that lags further reads
+   * from the engine.
+   */
   private static final long RECENT_BYTES_MAX = 256L << 20;
 
-  /** The memory of the process beside heap and storage engine: code, classes, threads, sockets. */
+  /**
+   * The memory of the process apart from the heap and the storage engine: code, classes, threads,
+   * sockets.
+   */
   private static final long PROCESS_BYTES = 96L << 20;
 
-  /** About the objects of a client's call, without its request. */
+  /** The approximate heap size of a client call, without its request. */
   private static final int CALL_BYTES = 1536;
 
   private static final int WAITING_PROPOSALS_MAX = 20_000;
 
-  /** The least that an engine works well with. */
+  /** The minimum memory with which an engine works well. */
   private static final long ENGINE_BYTES_MIN = 16L << 20;
 
   /**
-   * Whether the heap is clearly smaller than the half of the budget that it should have. What the
-   * JVM reports may lack some percent of what it was given.
+   * Whether the heap is clearly smaller than half of the budget. The JVM may report a few percent
+   * less than it was given.
    */
   static boolean isHeapSmallFor(long heapBytes, long budgetBytes) {
     return heapBytes < budgetBytes / 2 - budgetBytes / 16;
   }
 
-  /** Divides {@code budgetBytes}, or if that is 0 what suits a heap of {@code largestHeapBytes}. */
+  /**
+   * Divides {@code budgetBytes}. If that is 0, the budget is derived from {@code largestHeapBytes}.
+   */
   static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
     long budget = budgetBytes == 0 ? largestHeapBytes * 2 : budgetBytes;
     long heapBytes = Math.min(largestHeapBytes, budget / 2);
@@ -75,9 +84,9 @@ record MemoryPlan(
   }
 
   /**
-   * The same for a storage engine that keeps its data on the heap. Caches and clients get less; and
-   * once the data fills a third of the heap writes are refused, since a full heap ends the process:
-   * a value of a little more than 1 MiB takes 2 (a region of the collector's).
+   * The plan for a storage engine that keeps its data on the heap. Caches and clients get less.
+   * Writes are refused once the data fills a third of the heap, because a full heap terminates the
+   * process, and a value just over 1 MiB occupies a whole 2 MiB region.
    */
   static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);
@@ -92,9 +101,9 @@ record MemoryPlan(
   }
 
   /**
-   * What a member without a configured budget may borrow for its secondary cache, {@code
-   * borrowedBytes} included: a quarter of the system's memory, as far as another quarter stays
-   * available to other processes and to the rest of this one.
+   * The memory that a member without a configured budget may borrow for its secondary cache, {@code
+   * borrowedBytes} included. It is a quarter of the system's memory, provided that another quarter
+   * stays available to other processes and to the rest of this one.
    */
   static long spareBytes(SystemMemory system, long borrowedBytes) {
     long quarter = system.totalBytes() / 4;

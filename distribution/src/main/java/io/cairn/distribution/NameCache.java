@@ -4,9 +4,9 @@ package io.cairn.distribution;
 import java.security.Security;
 
 /**
- * The JVM's memory of host names. It keeps an address for 30 seconds and a failure to find one for
- * ten, so that a member whose name has moved to another address, as that of a pod does, would be
- * looked for at the old one. Resolvers of the system keep names as long as DNS permits.
+ * Controls the JVM's DNS cache. By default it keeps an address for 30 seconds and a failed lookup
+ * for ten. A member whose name has moved, as a pod's does, would be dialed at its old address.
+ * System resolvers respect the TTL of the record.
  *
  * <p>The settings are read at the first look-up of the process.
  */
@@ -19,13 +19,13 @@ final class NameCache {
 
   private NameCache() {}
 
-  /** Every look-up asks the system. For a process that is ours. */
+  /** Disables the cache. This is for a standalone server, which owns the process. */
   static void disable() {
     Security.setProperty(FOUND, "0");
     Security.setProperty(NOT_FOUND, "0");
   }
 
-  /** As above for an embedding program, which may have its own settings. */
+  /** Disables the cache, unless the embedding application has configured it. */
   static void disableUnlessChosen() {
     boolean chosen =
         Security.getProperty(FOUND) != null

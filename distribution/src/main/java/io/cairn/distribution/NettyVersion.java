@@ -6,17 +6,17 @@ import java.util.Collection;
 import java.util.TreeSet;
 
 /**
- * The release of Netty in an embedding program. Older jetcd clients and the BOMs of frameworks
- * choose 4.1, which lacks classes that the server uses: it would fail with a {@link LinkageError}
- * from the middle of Netty.
+ * Checks the Netty version in an embedding program. Older jetcd clients and the BOMs of frameworks
+ * select 4.1, which lacks classes that the server uses. The server would then fail with a {@link
+ * LinkageError} inside Netty.
  */
 final class NettyVersion {
   private NettyVersion() {}
 
   /**
-   * Looks at the class path.
+   * Checks the class path.
    *
-   * @throws StartException if a part of Netty on it is too old, with what to do
+   * @throws StartException if a Netty artifact is too old
    */
   static void check() throws StartException {
     check(
@@ -25,7 +25,7 @@ final class NettyVersion {
             .toList());
   }
 
-  /** The same for parts with their versions, such as {@code netty-common 4.2.15.Final}. */
+  /** Checks artifacts with their versions, such as {@code netty-common 4.2.15.Final}. */
   static void check(Collection<String> parts) throws StartException {
     TreeSet<String> old = new TreeSet<>(parts);
     old.removeIf(part -> !part.matches("\\S+ 4\\.[01]\\..*"));

@@ -10,17 +10,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Compares lists of peer URLs as etcd does: equal as texts, or equal once the names in them have
- * been looked up. Order and repetition do not matter.
+ * Compares lists of peer URLs as etcd does: they match as strings, or after their host names are
+ * resolved. Order and repetition do not matter.
  */
 final class PeerUrlMatch {
   /** Finds the address of a host. */
   @FunctionalInterface
   interface Resolver {
-    /** Asks the system. */
+    /** The system resolver. */
     Resolver SYSTEM = host -> InetAddress.getByName(host).getHostAddress();
 
-    /** The address that {@code host} stands for. */
+    /** Returns the address of {@code host}. */
     String resolve(String host) throws UnknownHostException;
   }
 
@@ -31,9 +31,9 @@ final class PeerUrlMatch {
   }
 
   /**
-   * Whether both lists name the same places.
+   * Whether both lists name the same endpoints.
    *
-   * @throws UnknownHostException naming the host that has no address, if it comes to that
+   * @throws UnknownHostException if a host must be resolved and has no address
    */
   boolean isSame(List<String> one, List<String> other) throws UnknownHostException {
     Set<String> ones = new TreeSet<>(one);
@@ -50,7 +50,7 @@ final class PeerUrlMatch {
     try {
       return resolved(Set.copyOf(urls)).containsAll(resolved(Set.of(url)));
     } catch (UnknownHostException e) {
-      return false; // The host of another member, which may not be up yet.
+      return false; // The host may belong to a member that is not up yet.
     }
   }
 

@@ -21,10 +21,10 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Storage backends in jars that an operator has put into a folder.
+ * Loads storage backends from the jars in a plugin directory.
  *
- * <p>They see the JDK, the SPI, and each other, but nothing else of the server: neither its classes
- * nor its libraries, so a plugin brings its own, in versions of its own.
+ * <p>Plugins see the JDK, the SPI, and each other, but none of the server's other classes or
+ * libraries. A plugin therefore brings its own libraries, in any version.
  */
 public final class PluginLoader {
   private static final String SHARED = "io.cairn.spi.";
@@ -33,21 +33,21 @@ public final class PluginLoader {
   private final @Nullable Path folder;
 
   /**
-   * Looks into {@code asked}; without it, into {@code plugins} beside the folder that the server's
-   * own jar lies in.
+   * Uses the directory {@code asked}. The default is {@code plugins}, a sibling of the directory
+   * that contains the server's jar.
    */
   PluginLoader(Optional<Path> asked) {
     folder = asked.orElseGet(PluginLoader::besideTheServer);
   }
 
   /**
-   * Asks for the place of a file in the jar, not of the class: of a class from the ahead-of-time
-   * cache the JDK knows only where its jar was when the cache was made.
+   * Locates a resource of the jar instead of the class. For a class from the ahead-of-time cache,
+   * the JDK reports where the jar was when the cache was built.
    */
   private static @Nullable Path besideTheServer() {
     URL self = PluginLoader.class.getResource(PluginLoader.class.getSimpleName() + ".class");
     if (self == null || !self.toString().startsWith(IN_A_JAR)) {
-      return null; // not a jar in a file, so there is nothing beside it
+      return null; // The server was not loaded from a jar file.
     }
     String jar = self.toString().substring("jar:".length(), self.toString().indexOf("!/"));
     Path lib = Path.of(URI.create(jar)).getParent();
@@ -56,9 +56,9 @@ public final class PluginLoader {
   }
 
   /**
-   * The plugins in the folder, by name.
+   * The plugins in the directory, by name.
    *
-   * @throws StartException naming the plugin, or the folder, and what is wrong with it
+   * @throws StartException naming the plugin, or the directory, and what is wrong with it
    */
   Map<String, StorageBackend> load() throws StartException {
     Map<String, StorageBackend> found = new LinkedHashMap<>();
@@ -114,7 +114,7 @@ public final class PluginLoader {
     try {
       descriptor = backend.descriptor();
     } catch (RuntimeException | LinkageError e) {
-      // One that was compiled against another shape of the SPI fails here, in any way.
+      // A plugin compiled against another version of the SPI can fail here with any error.
       throw new StartException(
           "the plugin '" + type + "' in '" + folder + "' does not say what it is: " + e, e);
     }

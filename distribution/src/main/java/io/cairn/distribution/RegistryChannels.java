@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Connections to the endpoints of a discovery registry, each made by its first call. */
+/** Connections to the endpoints of a discovery registry, each opened by its first call. */
 final class RegistryChannels implements AutoCloseable {
   private static final String HTTPS = "https://";
   private static final String HTTP = "http://";
@@ -31,7 +31,7 @@ final class RegistryChannels implements AutoCloseable {
   record Endpoint(String name, ManagedChannel channel) {}
 
   /**
-   * Connections as the configuration describes them.
+   * Creates the configured channels.
    *
    * @throws IllegalStateException naming the file that TLS cannot use
    */

@@ -30,9 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Finds the founders of a cluster by a token that all of them have: each registers itself in
- * another cluster and waits until as many have done so as the new cluster is to have. Keys and
- * values are etcd's, so members of both kinds could find each other.
+ * Finds the founders of a cluster through a shared token. Each registers itself in another cluster
+ * and waits until the expected number of members have registered. Keys and values are etcd's, so
+ * members of both kinds could find each other.
  */
 final class RegistryDiscovery implements AutoCloseable {
   private static final String REGISTRY = "/_etcd/registry/";
@@ -57,7 +57,7 @@ final class RegistryDiscovery implements AutoCloseable {
     }
   }
 
-  /** Calls the registry as long as {@code stopRequested} is not done. */
+  /** Creates a client that calls the registry until {@code stopRequested} completes. */
   RegistryDiscovery(Discovery.Registry registry, CompletableFuture<?> stopRequested, EventLog log) {
     this.registry = registry;
     this.stopRequested = stopRequested;
@@ -66,7 +66,7 @@ final class RegistryDiscovery implements AutoCloseable {
   }
 
   /**
-   * Registers this member, and returns once all founders are there.
+   * Registers this member, and returns once all founders have registered.
    *
    * @throws StartException if the cluster is full, or unknown to the registry
    */
@@ -169,7 +169,7 @@ final class RegistryDiscovery implements AutoCloseable {
     R make(KVGrpc.KVBlockingStub stub);
   }
 
-  /** Without the stack trace that the status itself would bring into the line. */
+  /** Describes the failure on one line, without the stack trace that the status would include. */
   private static String describe(StatusRuntimeException failure) {
     Throwable cause = failure.getCause();
     return cause == null || cause.getMessage() == null
@@ -177,7 +177,7 @@ final class RegistryDiscovery implements AutoCloseable {
         : failure.getMessage() + ": " + cause.getMessage();
   }
 
-  /** Calls one endpoint after the other, with growing pauses when none answers. */
+  /** Tries each endpoint in turn, with exponential backoff when none responds. */
   private <R> R call(Call<R> call) throws StartException {
     while (true) {
       String reason = "";

@@ -25,10 +25,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Begins a cluster from a backup as the server would begin an empty one: same options, same log.
+ * Founds a cluster from a backup, with the same options and log as the server uses for an empty
+ * one.
  */
 final class RestoredFounding implements ClusterFounding {
-  // Of no meaning for a log, but consensus has no options without.
+  // The timing does not affect the log, but the consensus options require it.
   private static final int HEARTBEAT_MILLIS = 100;
   private static final int ELECTION_MILLIS = 1_000;
 
@@ -103,7 +104,7 @@ final class RestoredFounding implements ClusterFounding {
     }
   }
 
-  /** A lane of a tool that does one thing after the other. */
+  /** A lane that runs tasks on the calling thread, for a sequential tool. */
   private record CallersLane() implements Lane {
     @Override
     public String name() {

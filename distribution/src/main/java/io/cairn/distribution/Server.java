@@ -40,12 +40,12 @@ import org.jspecify.annotations.Nullable;
  * One member from start to stop.
  *
  * <p>A start first binds all addresses, so that probes and metrics respond. It then goes from the
- * inside out: directory, engine, recovery, consensus, other members, clients. What has been started
- * is stopped in the opposite order, also when a later step fails; a leader hands over before it
- * leaves its clients.
+ * inside out: directory, engine, recovery, consensus, other members, clients. The started parts are
+ * stopped in reverse order, also when a later step fails. A leader transfers leadership before it
+ * disconnects its clients.
  */
 public final class Server {
-  /** Lanes, event loops and those of native engines; some of them start late. */
+  /** The threads of lanes, event loops and native engines. Some of them start late. */
   private static final int THREADS = 32;
 
   private final ServerConfig config;
@@ -98,20 +98,19 @@ public final class Server {
   }
 
   /**
-   * Starts and returns when clients are served, for which a cluster needs a quorum; or when {@code
-   * stopRequested} completes before that, with nothing served.
+   * Starts the server and returns when it serves clients, which requires a quorum. Returns early if
+   * {@code stopRequested} completes first.
    *
-   * @return the addresses bound for clients; none if it was stopped before
-   * @throws StartException if that is not possible; the log has the reason, and nothing is left
-   *     running
+   * @return the addresses bound for clients; none if it was stopped early
+   * @throws StartException if the start fails; the log has the reason, and nothing is left running
    */
   public List<InetSocketAddress> start(CompletableFuture<?> stopRequested) throws StartException {
     return start(stopRequested, () -> {});
   }
 
   /**
-   * The same; {@code recovered} runs once the state is loaded, before any member or client is
-   * served.
+   * Starts the server, and runs {@code recovered} once the state is loaded, before any peer or
+   * client is served.
    */
   List<InetSocketAddress> start(CompletableFuture<?> stopRequested, Runnable recovered)
       throws StartException {
@@ -128,7 +127,7 @@ public final class Server {
       var _ = started.stop();
       throw e;
     }
-    // Before anything is stopped, which may fail in turn and end the process.
+    // Log first, because stopping may also fail and terminate the process.
     failure.hints().forEach(log::warn);
     log.log(EventLog.Level.FATAL, "failed to start", field("error", failure.getMessage()));
     var _ = started.stop();
@@ -148,12 +147,12 @@ public final class Server {
     return kernel;
   }
 
-  /** What the server measures, to be published elsewhere too. */
+  /** The server's metrics, for additional exporters. */
   public ServerMetrics metrics() {
     return metrics;
   }
 
-  /** Uses certificates, keys and authorities that have changed for new connections from now on. */
+  /** Reloads changed certificates, keys and CAs. New connections use them. */
   public void refreshCertificates() {
     tls.refresh();
   }
@@ -194,7 +193,7 @@ public final class Server {
               config.name(),
               config.cluster().origin(),
               network::ask,
-              // As in etcd: an authority of the operator's own signs for its members only.
+              // As in etcd, the operator's own CA is trusted to sign only for members.
               config.listen().tls().peers().authorities().isPresent()
                   ? _ -> {}
                   : network::expectCertificatesFor,
@@ -203,7 +202,7 @@ public final class Server {
           backend.descriptor().offers(StorageBackend.DURABLE));
     } catch (StartException e) {
       if (stopRequested.isDone()) {
-        return List.of(); // It had to wait for other members, and may no longer.
+        return List.of(); // A stop was requested while waiting for peers.
       }
       throw e;
     }
@@ -259,7 +258,7 @@ public final class Server {
     return bound;
   }
 
-  /** A member with other data than the rest of its cluster must not serve any of it. */
+  /** A member whose data differs from the rest of its cluster must not serve it. */
   private void requireEqualData(Kernel kernel, MemberIdentity self) throws StartException {
     String id = MemberIds.text(self.memberId());
     log.info("starting initial corruption check", field("local-member-id", id));
@@ -281,10 +280,10 @@ public final class Server {
   }
 
   /**
-   * The sign that consensus works: the member's own name has gone through the log. That may take as
-   * long as it takes others to make up a quorum with this member.
+   * Waits until the member's name has been published through the log, which shows that consensus
+   * works. This blocks until a quorum is available.
    *
-   * @return false if there is no use in waiting any longer
+   * @return false if the wait was abandoned
    */
   private boolean awaitAnnounced(CompletableFuture<Void> announced, CompletableFuture<?> stopping)
       throws StartException {
@@ -308,7 +307,7 @@ public final class Server {
             (isPlain ? "http://" : "https://") + address.getHostString() + ":" + address.getPort());
   }
 
-  /** Clients of a leader that is about to leave should find the next one at once. */
+  /** Transfers leadership before a stop, so that clients find the next leader at once. */
   private void handOver(Kernel kernel) {
     try {
       kernel
@@ -322,14 +321,14 @@ public final class Server {
     }
   }
 
-  /** Stops what has been started, the last first. Goes on when a step fails, and logs that. */
+  /** Stops the started parts in reverse order. A failed step is logged, and the rest still run. */
   public void stop() {
     log.info("closing etcd server", field("name", config.name()));
     List<String> took = started.stop();
     log.info("closed etcd server", field("name", config.name()), field("took", took));
   }
 
-  /** Reads run on lanes until these have ended, so the kernel gives its memory back after them. */
+  /** Reads may run until the lanes have stopped, so the kernel releases its memory after that. */
   private void closeLanesAndKernel() {
     lanes.close();
     Kernel kernel = opened;

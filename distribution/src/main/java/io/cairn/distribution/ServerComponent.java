@@ -30,10 +30,10 @@ interface ServerComponent {
   /** The server, not started. */
   Server server();
 
-  /** Makes the component for a configuration. */
+  /** Creates the component for a configuration. */
   @Component.Factory
   interface Factory {
-    /** Logs go to {@code log}. */
+    /** Creates the component, which logs to {@code log}. */
     ServerComponent create(@BindsInstance ServerConfig config, @BindsInstance EventLog log);
   }
 }

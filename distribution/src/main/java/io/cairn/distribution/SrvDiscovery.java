@@ -20,9 +20,9 @@ import javax.naming.directory.InitialDirContext;
  * Finds the founders of a cluster in the SRV records of a domain: {@code _etcd-server-ssl._tcp} for
  * members with TLS, {@code _etcd-server._tcp} for others.
  *
- * <p>Records do not say what members are called. Each member would make up other names for the
- * others, and the logs of a new cluster must begin alike; so a founder is called by its URL until
- * it has published its name.
+ * <p>SRV records do not contain member names. Each member would invent different names for the
+ * others, but the logs of a new cluster must start identically. A founder is therefore named by its
+ * URL until it has published its name.
  *
  * <p>The JDK asks the name servers of the system, or those in its property {@code
  * java.naming.provider.url}.
@@ -109,8 +109,8 @@ final class SrvDiscovery {
     }
   }
 
-  // JNDI wants a Hashtable. What is banned about it is to make objects of what a directory says:
-  // its DNS provider makes texts only.
+  // JNDI requires a Hashtable. JNDI is banned because it can deserialize objects from a directory,
+  // but its DNS provider returns only strings.
   @SuppressWarnings({"BanJNDI", "JdkObsolete"})
   private static List<String> records(String name) throws NamingException {
     Hashtable<String, String> settings = new Hashtable<>();

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The server cannot start. The message is one line that names the cause and the cure. */
+/** The server cannot start. The message is one line that names the cause and the remedy. */
 public final class StartException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class StartException extends Exception {
     this.hints = List.of();
   }
 
-  /** Asks the operator, in further lines, about the mistakes that are made most. */
+  /** Creates an exception with hints about the most common errors. */
   StartException(String message, List<String> hints) {
     super(message);
     this.hints = List.copyOf(hints);
@@ -27,10 +27,11 @@ public final class StartException extends Exception {
     this.hints = List.of();
   }
 
-  /** In etcd's words as far as it has some, since scripts look for them. */
+  /** Uses etcd's wording where there is one, because scripts match it. */
   static StartException cannotListen(String option, IOException failure) {
     if (!String.valueOf(failure.getMessage()).startsWith("listen ")) {
-      return new StartException(option + ": " + failure.getMessage(), failure); // TLS, not a port.
+      return new StartException(
+          option + ": " + failure.getMessage(), failure); // This is a TLS error, not a bind error.
     }
     Throwable first = failure;
     while (first.getCause() != null) {
@@ -47,7 +48,7 @@ public final class StartException extends Exception {
     return new StartException(failure.getMessage() + ": bind: " + reason, failure);
   }
 
-  /** Lines to be logged beside the message. */
+  /** Lines to log along with the message. */
   List<String> hints() {
     return hints;
   }

@@ -15,7 +15,7 @@ import java.util.List;
 final class StartedParts {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** Stops a part. May fail; the other parts are stopped all the same. */
+  /** Stops a part. If it fails, the other parts are still stopped. */
   interface Stop {
     void run() throws Exception;
   }
@@ -37,9 +37,9 @@ final class StartedParts {
   }
 
   /**
-   * Stops all, the last first; returns how long each took. An interrupted thread stops them all the
-   * same, and is still interrupted afterwards: a part that did not wait for its threads would free
-   * what they use.
+   * Stops all parts in reverse order, and returns how long each took. An interrupt is deferred
+   * until the end: a part that did not wait for its threads would free resources that they still
+   * use.
    */
   List<String> stop() {
     boolean interrupted = Thread.interrupted();

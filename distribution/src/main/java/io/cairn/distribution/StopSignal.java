@@ -15,16 +15,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
- * Waits for the signals that stop a server, and ends the process by them, so that its parent sees
- * how it ended, as with etcd. Signals that mean nothing to a server do nothing, also as in etcd.
+ * Waits for the signals that stop a server, and re-raises them at the end, so that the parent sees
+ * the same exit status as with etcd. Signals without a meaning for the server are ignored, also as
+ * in etcd.
  *
- * <p>The JDK offers signals only through {@code sun.misc.Signal}, of which the compiler warns
- * wherever it is named; so it is reached by reflection, here alone.
+ * <p>The JDK offers signals only through {@code sun.misc.Signal}, which causes a compiler warning
+ * wherever it is named. This class therefore uses reflection.
  */
 final class StopSignal {
   private static final List<String> STOPPING = List.of("TERM", "INT");
 
-  /** Their default would end the process: operators send USR1 to whatever has a log file. */
+  /**
+   * These signals are ignored. By default they terminate the process, and operators send USR1 to
+   * any process with a log file.
+   */
   private static final List<String> MEANINGLESS =
       List.of("USR1", "ALRM", "VTALRM", "PROF", "IO", "PWR");
 
@@ -52,8 +56,8 @@ final class StopSignal {
       for (String name : STOPPING) {
         Object before = stop.handle.invoke(null, stop.signal(name), handler);
         if (ignore.equals(before)) {
-          // The JVM leaves a signal alone that was ignored when the process began, as shells do
-          // for what scripts start with '&'.
+          // The JVM does not handle a signal that was ignored at startup, as SIGINT is in
+          // background jobs started with '&'.
           NativeSignal.restoreDefault(stop.number(name));
           var _ = stop.handle.invoke(null, stop.signal(name), handler);
         }
@@ -67,7 +71,7 @@ final class StopSignal {
     }
   }
 
-  /** Has {@code action} run at each SIGHUP, by which etcd and other programs just end. */
+  /** Runs {@code action} at each SIGHUP, a signal that terminates etcd. */
   void onHangup(Runnable action) {
     Object handler =
         Proxy.newProxyInstance(
@@ -102,23 +106,23 @@ final class StopSignal {
           field("signal", interrupt ? "interrupt" : "terminated"));
       received.complete(arguments[0]);
     }
-    return this; // Ignored: the handler's method returns nothing.
+    return this; // The value is ignored, because the handler's method is void.
   }
 
-  /** Completes when a signal has come. */
+  /** Completes when a stop signal has been received. */
   CompletableFuture<Object> received() {
     return received;
   }
 
   /**
-   * Prepares to end the process by the signal that it has received.
+   * Prepares to terminate the process with the signal that it has received.
    *
-   * <p>The JVM does not raise a signal that it does not handle, so a shell sends it. To start one
-   * takes as long as to stop a server, so it starts beside that, and waits for a line. Should this
-   * process end otherwise, the line never comes, and the shell ends too. The first process of a
-   * container just ends.
+   * <p>The JVM does not raise a signal that it does not handle, so a shell sends it. Starting a
+   * shell takes as long as stopping the server, so the shell starts concurrently and waits for a
+   * line of input. If this process exits in another way, the shell exits too. PID 1 of a container
+   * simply exits.
    *
-   * @return to be run last
+   * @return the action to run last
    */
   LastSignal prepareToRaise() {
     long pid = ProcessHandle.current().pid();
@@ -135,9 +139,9 @@ final class StopSignal {
     return () -> raise(signal, shell);
   }
 
-  /** Ends the process. */
+  /** Terminates the process. */
   interface LastSignal {
-    /** Returns only if the signal has not ended the process. */
+    /** Returns only if the signal has not terminated the process. */
     void raise() throws InterruptedException;
   }
 
@@ -151,8 +155,8 @@ final class StopSignal {
   }
 
   /**
-   * Has the shell send the signal. Returns if there is none, as in an image that has just this
-   * program: everything is stopped, so the process ends by itself, and successfully.
+   * Makes the shell send the signal. Returns if there is no shell, as in a minimal image.
+   * Everything has stopped by then, so the process exits normally.
    */
   static void release(Future<Process> shell) throws InterruptedException {
     Process ready;

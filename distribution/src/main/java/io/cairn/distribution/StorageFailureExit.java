@@ -13,8 +13,8 @@ import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the process at once, but for a failure of the storage engine: the log is sound then, so a
- * leader first hands over, and clients need not wait for an election.
+ * Terminates the process at once, except after a failure of the storage engine. The log is intact
+ * in that case, so a leader first transfers leadership, and clients need not wait for an election.
  */
 @ThreadSafe
 @Singleton
@@ -35,7 +35,10 @@ final class StorageFailureExit implements ProcessExit {
     this.halt = halt;
   }
 
-  /** Registers what lets another member lead; it returns when one does, or after a bounded time. */
+  /**
+   * Registers the action that transfers leadership. It must return when another member leads, or
+   * after a timeout.
+   */
   void handOverWith(Runnable bounded) {
     handOver = bounded;
   }

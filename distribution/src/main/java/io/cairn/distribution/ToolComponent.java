@@ -9,6 +9,6 @@ import java.util.Map;
 /** The modules of the tools in this distribution. */
 @Component(modules = StorageModule.class)
 interface ToolComponent {
-  /** The storage backends by name; none is created by asking. */
+  /** Providers of the storage backends, by name. This call creates no backend. */
   Map<String, Provider<StorageBackend>> backends();
 }

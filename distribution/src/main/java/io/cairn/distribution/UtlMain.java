@@ -17,13 +17,13 @@ import java.util.Set;
 public final class UtlMain {
   private UtlMain() {}
 
-  /** Runs the default distribution's tool and ends the process. */
+  /** Runs the default distribution's tool and exits. */
   public static void main(String[] arguments) {
     run(List.of(arguments), DaggerToolComponent.create().backends());
   }
 
-  /** Runs the tool with {@code backends} and drop-ins, and ends the process. */
-  @SuppressWarnings("SystemOut") // It is a program for a terminal.
+  /** Runs the tool with {@code backends} and drop-ins, and exits. */
+  @SuppressWarnings("SystemOut") // This is a command-line tool.
   public static void run(List<String> arguments, Map<String, Provider<StorageBackend>> backends) {
     Cairnutl tool =
         new Cairnutl(

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What is recorded, and where.
+ * The settings of the audit log.
  *
  * @param file the file
- * @param bytesMax the size at which a new file begins
- * @param filesMax how many former files are kept; 0 for all
+ * @param bytesMax the size at which the file is rotated
+ * @param filesMax how many rotated files are kept; 0 for all
  * @param writes the prefixes of keys whose writes are recorded
  * @param reads the prefixes of keys whose reads are recorded
  */

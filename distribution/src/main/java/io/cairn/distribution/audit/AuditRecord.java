@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param remote the address of its client
  * @param call the method
  * @param details what the call was about, as names and values
- * @param keys the keys, if it was about some
- * @param result {@code ok}, or what the client was told
+ * @param keys the keys, if any
+ * @param result {@code ok}, or the error returned to the client
  */
 record AuditRecord(
     long wallMillis,

@@ -8,7 +8,7 @@ import io.cairn.spi.store.ClusterService;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Records changes of the members. */
+/** Records membership changes. */
 @ThreadSafe
 record AuditedCluster(ClusterService cluster, Recorder recorder) implements ClusterService {
   private static final String MEMBER = "member";
@@ -47,7 +47,7 @@ record AuditedCluster(ClusterService cluster, Recorder recorder) implements Clus
     return cluster.list(caller, linearizable);
   }
 
-  /** As etcdctl shows ids. */
+  /** Formats an id as etcdctl does. */
   static String hex(long id) {
     return Long.toHexString(id);
   }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Records compactions, and the reads and writes of chosen keys. */
+/** Records compactions, and the reads and writes of audited keys. */
 @ThreadSafe
 record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implements KvService {
   @Override
@@ -97,15 +97,15 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   /**
    * Whether a write is recorded.
    *
-   * @param answers whether its caller gets the former values, and so reads them
+   * @param answers whether it returns the previous values, which counts as a read
    */
   private boolean isTold(KeyRange range, boolean answers) {
     return AuditOptions.concerns(options.writes(), range) || (answers && isRead(range));
   }
 
   /**
-   * A record for each chosen range: of the branch that was executed, or of both if the transaction
-   * was refused.
+   * Creates a record for each audited range in the executed branch, or in both branches if the
+   * transaction was refused.
    */
   private List<What> told(TxnRequest request, @Nullable TxnResult result) {
     List<What> told = new ArrayList<>();

@@ -10,7 +10,7 @@ import io.cairn.spi.store.MaintenanceService;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** Records maintenance, above all backups: they hold every key. */
+/** Records maintenance calls, especially backups, which contain every key. */
 @ThreadSafe
 record AuditedMaintenance(MaintenanceService maintenance, Recorder recorder)
     implements MaintenanceService {

@@ -15,7 +15,7 @@ import io.cairn.spi.store.WatchService;
 
 /**
  * A store that records who does what: every call that only administrators may make, every login,
- * and the reads and writes of chosen keys. Calls of the process itself are not recorded.
+ * and the reads and writes of audited keys. Calls of the process itself are not recorded.
  */
 @ThreadSafe
 public final class AuditedStore implements StoreService {

@@ -16,7 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Records which of the chosen keys a client begins to watch; events are not recorded. */
+/** Records the creation of watches on audited keys. Events are not recorded. */
 @OnLane("caller")
 final class AuditedWatch implements WatchStream {
   private final WatchStream stream;

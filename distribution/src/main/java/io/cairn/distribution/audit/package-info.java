@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The audit log: who did what, as one JSON line for each call. It stands in front of the store that
- * clients are served, and only while it is switched on. Start at {@link
- * io.cairn.distribution.audit.AuditedStore}.
+ * The audit log: who did what, as one JSON line for each call. When enabled, it wraps the store
+ * that serves clients. Start at {@link io.cairn.distribution.audit.AuditedStore}.
  *
- * <p>Values, passwords, tokens and hashes never get here: records are made of the parts of requests
- * that are listed in the code, not of whole requests.
+ * <p>Values, passwords, tokens and hashes are never recorded: records are built from request fields
+ * that the code lists, not from whole requests.
  */
 @NullMarked
 package io.cairn.distribution.audit;

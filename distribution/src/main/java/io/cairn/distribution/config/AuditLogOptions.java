@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The options of the audit log, and what they mean. */
+/** Defines and resolves the options of the audit log. */
 final class AuditLogOptions {
   private static final String FILE = "audit-log";
   private static final String WRITES = "audit-log-writes";
@@ -27,7 +27,7 @@ final class AuditLogOptions {
     this.values = values;
   }
 
-  /** Adds the options to those about users. */
+  /** Adds the options to the authentication section. */
   static OptionSection addTo(OptionSection section) {
     return section
         .add(FILE, TEXT, "", WORKS, "File for a line about each administrative call and login.")
@@ -37,7 +37,7 @@ final class AuditLogOptions {
         .add("audit-log-max-files", UNSIGNED, "10", WORKS, "Former files to keep; 0 for all.");
   }
 
-  /** The options with types; empty if there is to be no audit log. */
+  /** Returns the typed options; empty if the audit log is disabled. */
   Optional<AuditOptions> resolve() {
     String file = values.text(FILE);
     if (file.isEmpty()) {
@@ -59,7 +59,7 @@ final class AuditLogOptions {
 
   private List<Bytes> prefixes(String option) {
     return values.words(option).stream()
-        .filter(prefix -> !prefix.isEmpty()) // A comma at the end does not mean every key.
+        .filter(prefix -> !prefix.isEmpty()) // A trailing comma does not select every key.
         .map(prefix -> prefix.equals(EVERY_KEY) ? Bytes.EMPTY : Bytes.utf8(prefix))
         .toList();
   }

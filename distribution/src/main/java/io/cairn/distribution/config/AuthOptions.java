@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The options about logins, and what they mean. */
+/** Resolves the authentication options. */
 final class AuthOptions {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final int COST_DEFAULT = 10;
@@ -50,7 +50,7 @@ final class AuthOptions {
         .add("oidc-roles-prefix", TEXT, "", WORKS, "Put before those names.");
   }
 
-  /** The options with types; reads the keys that they name. */
+  /** Returns the typed options, after reading the key files that they name. */
   LoginOptions resolve() {
     long cost = values.number("bcrypt-cost");
     boolean isPossible = cost >= LoginOptions.COST_MIN && cost <= LoginOptions.COST_MAX;
@@ -107,7 +107,7 @@ final class AuthOptions {
     Map<String, String> given = new TreeMap<>();
     List<String> unknown = new ArrayList<>();
     for (String word : words) {
-      String[] pair = word.split("=", 2); // Names of files may have an equals sign, too.
+      String[] pair = word.split("=", 2); // A file name may contain an equals sign.
       if (pair.length != 2 || given.put(pair[0], pair[1]) != null) {
         throw refused("jwt takes name=value, each name once, not \"" + word + "\"");
       }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-/** The operator made a mistake. The message is one line that names the option and what would do. */
+/** A configuration error. The message is one line that names the option and the valid values. */
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The exit code for a command line that cannot be read. */
+  /** The exit code for a command line that cannot be parsed. */
   static final int SYNTAX = 2;
 
   private final int exitCode;
@@ -15,7 +15,7 @@ public final class ConfigException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /** The command line cannot be read at all: exit code 2, as Go's flag package does. */
+  /** A command line that cannot be parsed: exit code 2, as in Go's flag package. */
   static ConfigException syntax(String message) {
     return new ConfigException(SYNTAX, message);
   }
@@ -25,7 +25,7 @@ public final class ConfigException extends RuntimeException {
     return new ConfigException(1, message);
   }
 
-  /** The same mistake outside the command line. */
+  /** Converts this error for a source other than the command line. */
   ConfigException asInvalid() {
     return invalid(String.valueOf(getMessage()));
   }

@@ -36,7 +36,7 @@ final class ConfigFile {
           "discovery-fallback",
           "v2-deprecation");
 
-  /** The sections on protection, and the options that their keys mean. */
+  /** The security sections, with the option for each of their keys. */
   private static final Map<String, Map<String, String>> SECURITY =
       Map.of(
           "client-transport-security", SecurityOptions.CLIENT_KEYS,
@@ -50,9 +50,7 @@ final class ConfigFile {
           "discovery-config",
           DiscoveryOptions.KEYS);
 
-  /**
-   * Makes no difference, as in etcd: a client may come from an address that is none of its names.
-   */
+  /** This key has no effect, as in etcd: a client's address need not be in its certificate. */
   private static final String ANY_CLIENT_ADDRESS =
       "client-transport-security.skip-client-san-verification";
 
@@ -61,11 +59,11 @@ final class ConfigFile {
 
   private static final String UNKNOWN = "unknown key in the configuration file has no effect";
 
-  /** What YAML 1.1 takes for true and false, and etcd with it. */
+  /** The YAML 1.1 spellings of true and false, which etcd accepts. */
   private static final Map<String, String> SWITCHES =
       Map.of("yes", "true", "y", "true", "on", "true", "no", "false", "n", "false", "off", "false");
 
-  /** Options whose default an empty text in the file leaves as it is. */
+  /** Options for which an empty string in the file keeps the default. */
   private static final Set<String> UNSET_IF_EMPTY =
       Set.of("cors", "host-whitelist", "initial-cluster-state");
 
@@ -87,8 +85,8 @@ final class ConfigFile {
   /**
    * The options that the file sets.
    *
-   * @param notices gets a warning for each key that has no effect
-   * @throws ConfigException if it cannot be read, or naming everything in it that is wrong
+   * @param notices receives a warning for each key that has no effect
+   * @throws ConfigException if it cannot be read, or with all errors in it
    */
   static Map<String, String> read(Path path, List<Notice> notices) {
     Object content = ConfigDocument.load(path, notices);
@@ -254,7 +252,10 @@ final class ConfigFile {
     };
   }
 
-  /** As text, whole numbers without an exponent: templates write 8589934592 as 8.589934592e+09. */
+  /**
+   * Formats a scalar. Whole numbers get no exponent, although templates write 8589934592 as
+   * 8.589934592e+09.
+   */
   private static String scalar(@Nullable Object value) {
     return value instanceof Double number && Double.isFinite(number) && number == Math.rint(number)
         ? new BigDecimal(number).toPlainString()

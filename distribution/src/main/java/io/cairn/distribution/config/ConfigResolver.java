@@ -21,24 +21,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Checks option values against each other, with etcd's messages, and gives them types. */
+/**
+ * Checks option values against each other, with etcd's messages, and converts them to typed values.
+ */
 final class ConfigResolver {
   private static final int ELECTION_MILLIS_MAX = 50_000;
 
-  /** Java's arrays have at most 2 GiB, and a request travels in a message with others. */
+  /** Java's arrays have at most 2 GiB, and a request may share a message with others. */
   private static final int REQUEST_BYTES_MAX = 1 << 30;
 
-  /** The launcher makes no smaller heap than half of this. */
+  /** The launcher's minimum heap is half of this. */
   private static final long MEMORY_BYTES_MIN = 256L << 20;
 
-  /** Every request. */
+  /** The rate at which every request is sampled. */
   private static final int SAMPLES_MAX = 1_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long REQUEST_WARNING_NANOS = 300_000_000;
 
   /**
-   * In a configuration file 60 is 60 nanoseconds, at which the server would do nothing but compare.
+   * The minimum interval. In a configuration file, 60 means 60 nanoseconds, which would keep the
+   * server comparing constantly.
    */
   private static final long COMPARISON_NANOS_MIN = 1_000_000_000L;
 
@@ -62,7 +65,7 @@ final class ConfigResolver {
     return Path.of(folder.isEmpty() ? values.text("name") + ".etcd" : folder);
   }
 
-  /** Finds everything that {@link #resolve} would refuse. */
+  /** Collects every error that {@link #resolve} would throw. */
   void check(Mistakes mistakes) {
     mistakes.check(this::log);
     mistakes.check(gates::check);
@@ -87,9 +90,9 @@ final class ConfigResolver {
   }
 
   /**
-   * The configuration with types.
+   * Returns the typed configuration.
    *
-   * @throws ConfigException naming the first mistake
+   * @throws ConfigException naming the first error
    */
   ServerConfig resolve() {
     Log log = log();
@@ -232,7 +235,9 @@ final class ConfigResolver {
             Math.min(REQUEST_BYTES_MAX, values.count("max-request-bytes")),
             values.number("max-concurrent-streams"),
             Math.max(0, values.nanos("grpc-keepalive-min-time") / NANOS_PER_MILLI),
-            answerMillis > 0 ? Math.max(0, pingMillis) : 0, // 0 for either of them: no pings.
+            answerMillis > 0
+                ? Math.max(0, pingMillis)
+                : 0, // Pings are disabled if either value is 0.
             answerMillis)
         .withDurations(measuresExtensively());
   }
@@ -338,7 +343,7 @@ final class ConfigResolver {
     Map<String, List<String>> members = new TreeMap<>();
     for (String part : values.words("initial-cluster")) {
       if (part.isEmpty()) {
-        continue; // etcd reads the list as it reads a query: a comma at the end adds nothing.
+        continue; // etcd parses the list as a URL query, so a trailing comma adds nothing.
       }
       int equals = part.indexOf('=');
       if (equals < 1) {
@@ -388,7 +393,7 @@ final class ConfigResolver {
         return Math.multiplyExact(number, 1L << (upper.endsWith("M") ? 20 : 30));
       }
     } catch (NumberFormatException | ArithmeticException e) {
-      // Falls through to the refusal below, which says all there is to say.
+      // Falls through to the error below.
     }
     throw ConfigException.invalid(
         "--"

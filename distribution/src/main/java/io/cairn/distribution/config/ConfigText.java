@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Decodes a configuration file as YAML 1.2 says (5.2): by its byte-order mark, else by where its
- * first zero byte stands, else as UTF-8. Editors of Windows save UTF-16.
+ * Decodes a configuration file as YAML 1.2 specifies (5.2): by its byte-order mark, else by the
+ * position of its first zero byte, else as UTF-8. Windows editors save UTF-16.
  */
 final class ConfigText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -26,7 +26,7 @@ final class ConfigText {
   private ConfigText() {}
 
   /**
-   * The text without its mark.
+   * Returns the text without its byte-order mark.
    *
    * @throws ConfigException naming the line that is not in the encoding of the file
    */
@@ -46,8 +46,9 @@ final class ConfigText {
   }
 
   /**
-   * The text with spaces for the tabs that YAML permits: in JSON, and after a key or a value. The
-   * library refuses them. Those that indent a block stay, since YAML does not say how far.
+   * Replaces tabs with spaces where YAML permits them: in JSON, and after a key or a value. The
+   * library refuses them. Tabs that indent a block are kept, because YAML does not define their
+   * width.
    */
   static String withoutTabs(String text) {
     return text.stripLeading().startsWith("{")

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts together what the command line, the environment and the configuration file say, by etcd's
- * rules: a file excludes everything else, a flag and its variable exclude each other.
+ * Merges the command line, the environment and the configuration file by etcd's rules: a file
+ * overrides everything else, and a flag conflicts with its variable.
  */
 public final class Configuration {
   private final Map<String, String> given;
@@ -30,7 +30,7 @@ public final class Configuration {
   }
 
   /**
-   * Something to log once there is a log.
+   * A message to log once the log is open.
    *
    * @param warning whether it is a warning
    * @param message the message
@@ -43,8 +43,8 @@ public final class Configuration {
    * Reads the configuration.
    *
    * @param arguments the command line
-   * @param environment the environment's variables
-   * @throws ConfigException if it is not a legal one
+   * @param environment the environment variables
+   * @throws ConfigException if it is invalid
    */
   public static Configuration read(List<String> arguments, Map<String, String> environment) {
     Map<String, String> flags = FlagParser.parse(arguments);
@@ -121,7 +121,7 @@ public final class Configuration {
     return isTrue("version");
   }
 
-  /** What is to be logged of how the configuration came about, and of what it does not do. */
+  /** Messages about the sources of the configuration, and about options that have no effect. */
   public List<Notice> notices() {
     List<Notice> all = new ArrayList<>(notices);
     optionsBy(support -> support instanceof Support.NoEffect(String reason) ? reason : null)
@@ -131,7 +131,7 @@ public final class Configuration {
     return List.copyOf(all);
   }
 
-  /** Adds a warning about an option that has no effect beside others, once. */
+  /** Adds a warning about an option, unless it has been added already. */
   void warn(String message, String field, String value) {
     Notice warning = new Notice(true, message, field, value);
     if (!notices.contains(warning)) {
@@ -155,9 +155,9 @@ public final class Configuration {
   }
 
   /**
-   * Checks everything and gives it types.
+   * Validates all options and returns the typed configuration.
    *
-   * @throws ConfigException naming the option that is wrong or not available
+   * @throws ConfigException naming the option that is invalid or not available
    */
   public ServerConfig resolve() {
     Mistakes mistakes = new Mistakes();
@@ -181,7 +181,7 @@ public final class Configuration {
       throw new IllegalArgumentException("there is no option '" + name + "'");
     }
     String value = given.getOrDefault(name, option.defaultValue());
-    // Scripts set empty lists of URLs from variables that are not set; in etcd the default stays.
+    // Scripts pass empty URL lists from unset variables. etcd keeps the default then.
     return value.isEmpty() && option.kind() == Kind.URLS ? option.defaultValue() : value;
   }
 
@@ -193,7 +193,7 @@ public final class Configuration {
     return Long.parseLong(text(name));
   }
 
-  /** The number, or the largest {@code int} if it is larger: for limits that are never reached. */
+  /** Returns the number, clamped to an {@code int}. This suits limits that are never reached. */
   int count(String name) {
     return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
@@ -209,8 +209,8 @@ public final class Configuration {
   }
 
   /**
-   * The options that were given another value than their default, by what {@code group} says of
-   * their support; those of which it says nothing are left out.
+   * Groups the options with non-default values by applying {@code group} to their support. Options
+   * for which it returns null are omitted.
    */
   private Map<String, List<Option>> optionsBy(Function<Support, @Nullable String> group) {
     Map<String, List<Option>> groups = new LinkedHashMap<>();

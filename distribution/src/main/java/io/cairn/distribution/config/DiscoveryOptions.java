@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The options for finding the members of a new cluster, and their types. */
+/** Defines and resolves the options for discovering the members of a new cluster. */
 final class DiscoveryOptions {
-  /** What the configuration file calls them in their section. */
+  /** The keys of these options in their section of the configuration file. */
   static final Map<String, String> KEYS =
       Map.ofEntries(
           Map.entry("token", "discovery-token"),

@@ -8,14 +8,14 @@ import java.util.Map;
 
 /**
  * etcd's feature gates. {@code CompactHashCheck}, {@code InitialCorruptCheck}, {@code
- * LeaseCheckpoint} and {@code SetMemberLocalAddr} do here what they do there; the others concern
- * stalls that do not exist here, or what is done anyway.
+ * LeaseCheckpoint} and {@code SetMemberLocalAddr} work as in etcd. The others concern stalls that
+ * Cairn does not have, or behavior that is always on.
  */
 final class FeatureGates {
   private static final String ALPHA = "ALPHA";
   private static final String BETA = "BETA";
 
-  /** With their defaults. */
+  /** The gates with their defaults. */
   private static final List<Feature> GATES =
       List.of(
           new Feature("AllAlpha", ALPHA, false),
@@ -36,19 +36,19 @@ final class FeatureGates {
     this.values = values;
   }
 
-  /** Finds names and values that are not known. */
+  /** Rejects unknown names and values. */
   void check() {
     var _ = given();
   }
 
-  /** All gates as they are. */
+  /** All gates with their effective values. */
   List<Feature> all() {
     return GATES.stream()
         .map(gate -> new Feature(gate.name(), gate.stage(), isOpen(gate.name())))
         .toList();
   }
 
-  /** Whether the gate is open: by itself, with all of its stage, or by default. */
+  /** Whether the gate is enabled: individually, through its stage, or by default. */
   boolean isOpen(String name) {
     Feature gate =
         GATES.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
@@ -66,7 +66,7 @@ final class FeatureGates {
     Map<String, Boolean> given = new HashMap<>();
     for (String gate : values.words("feature-gates")) {
       if (gate.isEmpty()) {
-        continue; // A comma too many means nothing, as in etcd.
+        continue; // An empty element is ignored, as in etcd.
       }
       int equals = gate.indexOf('=');
       String name = (equals < 0 ? gate : gate.substring(0, equals)).strip();

@@ -24,7 +24,7 @@ final class FlagParser {
       Pattern.compile("(?<sign>[+-]?)(?<prefix>(?:0[xXbBoO])?)(?<digits>(?:_?[0-9a-fA-F])+)");
 
   /**
-   * Options of which etcd's flags take a few values only; its configuration file is not so strict.
+   * Options whose flags accept only these values in etcd. Its configuration file is less strict.
    */
   private static final Map<String, List<String>> CHOICES =
       Map.of(
@@ -39,7 +39,7 @@ final class FlagParser {
    * The options that {@code arguments} set, in the order of their first appearance.
    *
    * @throws ConfigException with exit code 2 for a flag that is unknown or malformed, 1 for an
-   *     argument that is no flag
+   *     argument that is not a flag
    */
   static Map<String, String> parse(List<String> arguments) {
     Map<String, String> values = new LinkedHashMap<>();
@@ -67,7 +67,7 @@ final class FlagParser {
       Option option = OptionTable.find(name);
       if (option == null) {
         mistakes.add(unknown(name));
-        // Its value, most likely; all other unknown flags are to be named too.
+        // Skip the probable value, so that later unknown flags are reported too.
         if (equals < 0 && i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-")) {
           i++;
         }
@@ -95,9 +95,9 @@ final class FlagParser {
   }
 
   /**
-   * The value in the form that the rest of the configuration reads.
+   * Validates and normalizes a value.
    *
-   * @param where how an error calls the place, such as {@code flag -name}
+   * @param where the source to name in an error, such as {@code flag -name}
    * @throws ConfigException with exit code 2 if the value is not of the option's kind
    */
   static String check(Option option, String value, String where) {
@@ -148,12 +148,12 @@ final class FlagParser {
             + (near == null ? "" : " (did you mean --" + near + "?)"));
   }
 
-  /** What Go takes for true and false; null if it is neither. */
+  /** Parses a boolean as Go does; null if the value is invalid. */
   static @Nullable Boolean truth(String value) {
     return TRUE.contains(value) ? Boolean.TRUE : FALSE.contains(value) ? Boolean.FALSE : null;
   }
 
-  /** The number in decimal digits. Go also reads {@code 0x10}, {@code 010} and {@code 1_000}. */
+  /** Converts a number to decimal. Go also reads {@code 0x10}, {@code 010} and {@code 1_000}. */
   private static String number(String value, String where, boolean signed) {
     Matcher parts = NUMBER.matcher(value);
     if (parts.matches() && (signed || parts.group("sign").isEmpty())) {
@@ -168,7 +168,7 @@ final class FlagParser {
       try {
         return Long.toString(Long.parseLong(parts.group("sign") + digits, radix));
       } catch (NumberFormatException e) {
-        // Falls through to the refusal below, which says all there is to say.
+        // Falls through to the error below.
       }
     }
     throw ConfigException.syntax("invalid value \"" + value + "\" for " + where + ": parse error");

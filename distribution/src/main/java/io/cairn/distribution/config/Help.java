@@ -4,9 +4,9 @@ package io.cairn.distribution.config;
 import io.cairn.distribution.config.Option.Support;
 import io.cairn.spi.store.ApiVersion;
 
-/** What the server tells an operator about its command line. */
+/** The help text of the server's command line. */
 public final class Help {
-  /** How to call the server. */
+  /** The usage summary. */
   public static final String USAGE =
       """
       Usage:
@@ -26,12 +26,12 @@ public final class Help {
           command line flags and environment variables will be ignored.
       """;
 
-  /** The answer to {@code --version} in distributions without a launcher, which adds details. */
+  /** The output of {@code --version} in distributions without a launcher, which adds details. */
   public static final String VERSION = "etcd Version: " + ApiVersion.SERVER + "\n";
 
   private Help() {}
 
-  /** The same, and every option with its default, in etcd's form. */
+  /** The usage summary and every option with its default, in etcd's format. */
   public static String complete() {
     StringBuilder text = new StringBuilder(USAGE);
     for (OptionSection section : OptionTable.SECTIONS) {

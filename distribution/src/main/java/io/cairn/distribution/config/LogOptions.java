@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.schema.JsonSchema;
 
-/** Gives types to the options about the log. */
+/** Resolves the logging options. */
 final class LogOptions {
   private static final int DEFAULT_MEGABYTES = 100;
   private static final int MEGABYTE_BITS = 20;
@@ -26,9 +26,9 @@ final class LogOptions {
   }
 
   /**
-   * Where and what is logged.
+   * Returns the logging configuration.
    *
-   * @throws ConfigException naming what is wrong
+   * @throws ConfigException if an option is invalid
    */
   Log resolve() {
     if (!values.text("logger").equals("zap")) {
@@ -57,7 +57,7 @@ final class LogOptions {
   }
 
   private List<String> outputs() {
-    // Named twice, an output still gets each line once.
+    // An output that is listed twice still gets each line once.
     List<String> outputs = values.words("log-outputs").stream().distinct().toList();
     if (outputs.contains("default") && outputs.size() > 1) {
       throw ConfigException.invalid("multi logoutput for \"default\" is not supported yet");

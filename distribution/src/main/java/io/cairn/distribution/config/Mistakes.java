@@ -9,7 +9,9 @@ final class Mistakes {
   private final Set<String> messages = new LinkedHashSet<>();
   private boolean areSyntax;
 
-  /** Runs a check and records its error, which may come from a part that knows no options. */
+  /**
+   * Runs a check and records its error, which may come from code that does not know about options.
+   */
   void check(Runnable check) {
     try {
       check.run();
@@ -20,13 +22,13 @@ final class Mistakes {
     }
   }
 
-  /** Adds a mistake; one that stands there already is not said again. */
+  /** Adds an error, unless it is a duplicate. */
   void add(ConfigException mistake) {
     areSyntax |= mistake.exitCode() == ConfigException.SYNTAX;
     messages.add(String.valueOf(mistake.getMessage()));
   }
 
-  /** Throws if there are any: one message with all of them, and the exit code of the worst. */
+  /** Throws if there are errors, with all of them in one message and the exit code of the worst. */
   void throwIfAny() {
     if (!messages.isEmpty()) {
       String message = String.join("; ", messages);

@@ -5,14 +5,14 @@ import java.util.Collection;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the name that was probably meant where an unknown one stands. */
+/** Suggests the name that was probably meant by an unknown one. */
 final class NearestName {
-  /** One mistake for that many letters, and one more. */
+  /** One edit is allowed per this many letters, plus one. */
   private static final int LETTERS_PER_MISTAKE = 6;
 
   private NearestName() {}
 
-  /** The name among {@code known} that differs least from {@code name}; null if all differ much. */
+  /** The name among {@code known} that differs least from {@code name}; null if none is close. */
   static @Nullable String of(String name, Collection<String> known) {
     String nearest = null;
     int least = 2 + name.length() / LETTERS_PER_MISTAKE;

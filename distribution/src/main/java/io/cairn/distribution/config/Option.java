@@ -6,19 +6,19 @@ import java.util.Locale;
 /**
  * One option of the server.
  *
- * @param name its name, without hyphens before it
- * @param kind what its value looks like
+ * @param name its name, without leading hyphens
+ * @param kind the type of its value
  * @param defaultValue the value if it is not set
- * @param support what it does here
+ * @param support whether it has an effect in Cairn
  * @param help one line for the operator
  */
 record Option(String name, Kind kind, String defaultValue, Support support, String help) {
 
-  /** What a value looks like. */
+  /** The type of an option's value. */
   enum Kind {
     /** Any text. */
     TEXT,
-    /** True or false; may stand without a value. */
+    /** True or false; the value may be omitted. */
     BOOL,
     /** A whole number that is not negative. */
     UNSIGNED,
@@ -32,13 +32,13 @@ record Option(String name, Kind kind, String defaultValue, Support support, Stri
     WORDS
   }
 
-  /** What an option does here. */
+  /** Whether an option has an effect in Cairn. */
   sealed interface Support {
-    /** What it does in etcd. */
+    /** The option works as in etcd. */
     record Works() implements Support {}
 
     /**
-     * It is accepted, with a warning if it is given another value than its default.
+     * The option is accepted, with a warning if its value is not the default.
      *
      * @param reason why it has no effect
      */

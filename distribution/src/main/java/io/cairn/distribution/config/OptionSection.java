@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The options that stand under one heading of the help. */
+/** The options under one heading of the help. */
 final class OptionSection {
-  /** The option does what it does in etcd. */
+  /** The option works as in etcd. */
   static final Support WORKS = new Support.Works();
 
   private final String title;

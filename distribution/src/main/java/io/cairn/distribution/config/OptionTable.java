@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every option of the server: those of etcd 3.7 under their names, and Cairn's own. What works and
- * what has no effect here, and why, is said nowhere else; {@code docs/configuration.md} is checked
- * against this table.
+ * Every option of the server: those of etcd 3.7 under their names, and Cairn's own. Only this table
+ * records which options have no effect, and why. {@code docs/configuration.md} is checked against
+ * this table.
  */
 final class OptionTable {
-  /** Switches of very old releases that etcd still takes without a word. */
+  /** Flags of very old releases that etcd still accepts silently. */
   static final Set<String> SILENTLY_IGNORED =
       Set.of(
           "cluster-active-size",
@@ -33,13 +33,13 @@ final class OptionTable {
           "test.coverprofile",
           "test.outputdir");
 
-  /** Everything that can be set, in the order in which etcd's help shows it. */
+  /** All options by section, in the order of etcd's help. */
   static final List<OptionSection> SECTIONS =
       Stream.of(StoreOptions.sections(), ServiceOptions.sections(), StoreOptions.lastSections())
           .flatMap(List::stream)
           .toList();
 
-  /** The same without headings. */
+  /** All options as a flat list. */
   static final List<Option> ALL =
       SECTIONS.stream().flatMap(section -> section.options().stream()).toList();
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Keeps passwords out of the log: those of options, and those that other programs get by variables
- * of the same environment, such as {@code ETCD_ROOT_PASSWORD} in images of etcd.
+ * Keeps passwords out of the log: passwords in options, and those in environment variables meant
+ * for other programs, such as {@code ETCD_ROOT_PASSWORD} in etcd images.
  */
 public final class Secrets {
   private static final String HIDDEN = "***";
@@ -15,10 +15,10 @@ public final class Secrets {
 
   private Secrets() {}
 
-  /** A command line as it may be logged. */
+  /** Returns the command line with secrets redacted. */
   public static List<String> withoutSecrets(List<String> arguments) {
     List<String> shown = new ArrayList<>();
-    String awaiting = ""; // The flag whose value the next argument is, if it takes one.
+    String awaiting = ""; // The flag that the next argument belongs to, if it takes a value.
     for (String argument : arguments) {
       String value = shown(awaiting, argument);
       boolean isFlag = argument.startsWith("-") && value.equals(argument);
@@ -33,7 +33,7 @@ public final class Secrets {
     return shown;
   }
 
-  /** The value of the option or variable {@code name} as it may be logged. */
+  /** Returns the value of the option or variable {@code name}, redacted if it is secret. */
   static String shown(String name, String value) {
     String plain = name.toLowerCase(Locale.ROOT).replace('-', '_');
     if (plain.endsWith(USER) && value.indexOf(':') >= 0) {

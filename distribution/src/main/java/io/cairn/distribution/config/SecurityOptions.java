@@ -11,9 +11,9 @@ import static java.util.Map.entry;
 import io.cairn.distribution.config.Option.Support;
 import java.util.Map;
 
-/** The options for TLS; {@link TlsResolver} gives them types. */
+/** The options for TLS; {@link TlsResolver} resolves them. */
 final class SecurityOptions {
-  /** What the configuration file calls the options for clients in their section. */
+  /** The keys of the client TLS options in their section of the configuration file. */
   static final Map<String, String> CLIENT_KEYS =
       Map.ofEntries(
           entry("cert-file", "cert-file"),
@@ -28,7 +28,7 @@ final class SecurityOptions {
           entry("allowed-cn", "client-cert-allowed-cn"),
           entry("allowed-hostname", "client-cert-allowed-hostname"));
 
-  /** The same between members. */
+  /** The keys of the peer TLS options in their section of the configuration file. */
   static final Map<String, String> PEER_KEYS =
       Map.ofEntries(
           entry("cert-file", "peer-cert-file"),
@@ -54,7 +54,7 @@ final class SecurityOptions {
     return section().options().stream().anyMatch(option -> option.name().equals(name));
   }
 
-  /** A new section with these options, to which others about protection may be added. */
+  /** Returns a new section with these options, to which other security options may be added. */
   static OptionSection section() {
     return new OptionSection("Security")
         .add("cert-file", TEXT, "", WORKS, "Certificate shown to clients.")

@@ -22,19 +22,19 @@ import java.util.stream.Stream;
  *
  * @param name the member's name
  * @param dataDir the data directory
- * @param walDir where the log lies, if not in the data directory
+ * @param walDir the log's directory, if it is not in the data directory
  * @param backend the storage backend's name
- * @param pluginsDir where storage plugins lie, if not in the usual place
- * @param memoryBytes what the server may use in all, 0 for a share that suits the heap it runs with
+ * @param pluginsDir the plugin directory, if it is not the default
+ * @param memoryBytes the total memory budget; 0 to derive it from the heap size
  * @param listen where it listens
- * @param cluster how it finds itself in a cluster
- * @param limits what it allows
+ * @param cluster the cluster settings
+ * @param limits the limits of the store
  * @param log where and what it logs
  * @param http what is served over HTTP
  * @param syncs whether files are synced at all; only tests switch that off
  * @param login how users log in
- * @param tracing where traces of requests are sent, if they are to be made
- * @param audit what is recorded of calls, and where, if anything is
+ * @param tracing the tracing settings, if enabled
+ * @param audit the audit log settings, if enabled
  * @param features etcd's feature gates
  */
 public record ServerConfig(
@@ -54,10 +54,10 @@ public record ServerConfig(
     Optional<Tracing> tracing,
     Optional<AuditOptions> audit,
     List<Feature> features) {
-  /** The output that stands for the journal of systemd. */
+  /** The name of the output for systemd's journal. */
   public static final String JOURNAL = "systemd/journal";
 
-  /** A configuration that serves HTTP and logs users in as etcd does without options. */
+  /** A configuration with etcd's defaults for HTTP and authentication. */
   public ServerConfig(
       String name,
       Path dataDir,
@@ -104,8 +104,8 @@ public record ServerConfig(
    * Where the server listens.
    *
    * @param clientUrls the URLs for clients
-   * @param clientAddresses their addresses, each once
-   * @param advertisedClientUrls what it tells clients
+   * @param clientAddresses their distinct addresses
+   * @param advertisedClientUrls the URLs advertised to clients
    * @param peerAddresses where it listens for other members
    * @param transport the limits of connections
    * @param tls how connections are secured where a URL is {@code https}
@@ -119,10 +119,10 @@ public record ServerConfig(
       TlsOptions tls) {}
 
   /**
-   * What is served over HTTP.
+   * The HTTP settings.
    *
-   * @param origins the origins whose pages may read answers, or {@code *}
-   * @param hosts the host names under which clients may ask, or {@code *}
+   * @param origins the origins allowed by CORS, or {@code *}
+   * @param hosts the host names allowed in requests, or {@code *}
    * @param gateway whether the JSON gateway is served
    * @param console whether the console is served
    * @param addresses addresses for HTTP clients only
@@ -135,27 +135,27 @@ public record ServerConfig(
       boolean console,
       List<ListenAddress> addresses,
       List<ListenAddress> healthAddresses) {
-    /** All of it for every client, on the addresses of gRPC. */
+    /** Serves everything to every client, on the gRPC addresses. */
     static final Http DEFAULT =
         new Http(Set.of("*"), Set.of("*"), true, true, List.of(), List.of());
   }
 
   /**
-   * How the member finds itself in a cluster and behaves in it.
+   * The cluster settings of the member.
    *
-   * @param origin what counts until the member has a directory
+   * @param origin the bootstrap settings, used until the member has a data directory
    * @param heartbeatMillis the length of a tick
    * @param electionMillis how long a follower waits for a leader
-   * @param preVote whether a candidate asks before it raises the term
+   * @param preVote whether a candidate holds a pre-vote before it raises the term
    * @param strictReconfiguration whether changes that endanger the quorum are refused
    * @param learnersMax how many learners there may be
-   * @param forceNew whether the member leaves all others behind and goes on alone
-   * @param leaseCheckpoints whether the leader notes now and then what long leases have left
-   * @param corruptionAlarms whether an alarm ends writes when members have different data
+   * @param forceNew whether the member removes all others and continues alone
+   * @param leaseCheckpoints whether the leader periodically records the remaining TTL of long
+   *     leases
+   * @param corruptionAlarms whether an alarm blocks writes when members have different data
    * @param dialsFromAdvertisedAddress whether connections to other members come from the address
    *     that the advertised peer URLs name
-   * @param hastensFirstElection whether a member that has come up waits for a leader only as long
-   *     as one would need to be heard
+   * @param hastensFirstElection whether a member shortens its first election timeout after a start
    * @param comparesAtStart whether a member compares its data with others' before it serves
    * @param comparisons how often the leader compares the members' data
    */
@@ -179,7 +179,7 @@ public record ServerConfig(
    *
    * @param initial the initial members: name to peer URLs, sorted
    * @param joins whether the cluster runs already and knows this member
-   * @param token a text from which, with the addresses, the ids of a new cluster are derived
+   * @param token a string from which, with the addresses, the ids of a new cluster are derived
    * @param advertisedPeerUrls where other members reach this one
    * @param discovery where the initial members are found if the configuration does not name them
    */
@@ -189,7 +189,7 @@ public record ServerConfig(
       String token,
       List<String> advertisedPeerUrls,
       Discovery discovery) {
-    /** With initial members that the configuration names. */
+    /** Creates an origin whose initial members are configured statically. */
     public Origin(
         Map<String, List<String>> initial,
         boolean joins,
@@ -201,23 +201,23 @@ public record ServerConfig(
 
   /** Where the initial members of a new cluster are found. */
   public sealed interface Discovery {
-    /** In the configuration. */
+    /** The configuration lists them. */
     record None() implements Discovery {}
 
     /**
-     * In the SRV records of a domain.
+     * The SRV records of a domain list them.
      *
-     * @param suffix what follows the names of etcd's services, with its hyphen; empty for nothing
+     * @param suffix the suffix of etcd's service names, with its hyphen; may be empty
      */
     record Dns(String domain, String suffix) implements Discovery {}
 
     /**
-     * In another cluster, where each member registers itself under a token.
+     * Each member registers itself under a token in another cluster.
      *
-     * @param dialNanos how long a connection may take
-     * @param requestNanos how long a request may take
-     * @param pingNanos how often the connection is tried while nothing is sent
-     * @param silenceNanos how long the answer to that may take
+     * @param dialNanos the connect timeout
+     * @param requestNanos the request timeout
+     * @param pingNanos the keep-alive interval
+     * @param silenceNanos the keep-alive timeout
      * @param security how the connection is secured
      * @param user the user, if the other cluster has any
      */
@@ -238,8 +238,8 @@ public record ServerConfig(
    *
    * @param always whether endpoints without a scheme use TLS
    * @param trustsAll whether any certificate is accepted
-   * @param certificate the certificate that this member shows, with its key
-   * @param authorities a bundle of the authorities whose certificates are accepted
+   * @param certificate the certificate that this member presents, with its key
+   * @param authorities the bundle of trusted CAs
    */
   public record RegistrySecurity(
       boolean always,
@@ -247,19 +247,20 @@ public record ServerConfig(
       Optional<Credentials.Files> certificate,
       Optional<Path> authorities) {}
 
-  /** Who this member is to a registry. */
+  /** The credentials with which this member logs in to a registry. */
   public record RegistryUser(String name, String password) {}
 
   /**
-   * What the server allows.
+   * The limits of the store.
    *
    * @param quotaBytes the engine's size at which puts are refused; 0 for the default, negative for
    *     none
    * @param indexBytes the size of the key index at which puts are refused; 0 for the default
-   * @param txnOperationsMax the most operations of a transaction
-   * @param progressIntervalNanos how often watchers that ask for it hear that nothing happened
-   * @param compaction when history is forgotten by itself
-   * @param warnings from which duration on slow work is logged
+   * @param txnOperationsMax the maximum number of operations in a transaction
+   * @param progressIntervalNanos the interval of progress notifications for watchers that request
+   *     them
+   * @param compaction the automatic compaction policy
+   * @param warnings the durations above which slow work is logged
    */
   public record Limits(
       long quotaBytes,
@@ -269,15 +270,15 @@ public record ServerConfig(
       Compaction compaction,
       KernelOptions.Warnings warnings) {}
 
-  /** When history is forgotten by itself. */
+  /** The policy for automatic compaction. */
   public sealed interface Compaction {
-    /** Never. */
+    /** History is never compacted automatically. */
     record Off() implements Compaction {}
 
-    /** What is older than that. */
+    /** History older than the retention period is compacted. */
     record Periodic(long retentionNanos) implements Compaction {}
 
-    /** All but that many revisions. */
+    /** All but this many revisions are compacted. */
     record Revisions(long retained) implements Compaction {}
   }
 
@@ -289,29 +290,29 @@ public record ServerConfig(
   public record Feature(String name, String stage, boolean isOn) {}
 
   /**
-   * Traces of requests.
+   * The tracing settings.
    *
-   * @param collector host and port of a collector that takes OTLP over gRPC in plain text
-   * @param service what the server is called in them
-   * @param instance what tells this member from others; may be empty
-   * @param samplesPerMillion how many of a million requests are traced whose clients do not say
+   * @param collector host and port of a collector that accepts OTLP over gRPC in plain text
+   * @param service the service name in traces
+   * @param instance the instance id of this member; may be empty
+   * @param samplesPerMillion the sampling rate for requests whose clients make no sampling decision
    */
   public record Tracing(String collector, String service, String instance, int samplesPerMillion) {}
 
   /**
    * Where and what the server logs.
    *
-   * @param level the least level written
+   * @param level the lowest level written
    * @param json whether lines are JSON
    * @param outputs {@code stderr}, {@code stdout} or paths of files; none to discard everything
-   * @param rotation when the one file among the outputs is put aside, if ever
+   * @param rotation when the one file among the outputs is rotated, if ever
    */
   public record Log(
       EventLog.Level level,
       boolean json,
       List<String> outputs,
       Optional<RotatingFile.Policy> rotation) {
-    /** Whether an output is a file, and no stream of the process. */
+    /** Whether an output is a file, rather than a standard stream or the journal. */
     public static boolean isFile(String output) {
       return !List.of("stderr", "stdout", JOURNAL).contains(output);
     }

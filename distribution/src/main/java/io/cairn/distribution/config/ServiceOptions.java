@@ -12,7 +12,7 @@ import static io.cairn.distribution.config.OptionSection.WORKS;
 import io.cairn.distribution.config.Option.Support;
 import java.util.List;
 
-/** What can be said about protection, and about how the server is observed. */
+/** The options for security and observability. */
 final class ServiceOptions {
   private static final Support NO_PPROF =
       new Support.NoEffect("the profiles are those of Go; use jcmd with the id of the process");

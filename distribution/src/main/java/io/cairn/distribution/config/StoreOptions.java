@@ -12,7 +12,7 @@ import static io.cairn.distribution.config.OptionSection.WORKS;
 import io.cairn.distribution.config.Option.Support;
 import java.util.List;
 
-/** What can be said about the member, its cluster and its storage. */
+/** The options for the member, its cluster and its storage. */
 final class StoreOptions {
   private static final Support BBOLT =
       new Support.NoEffect("they tune bbolt, which Cairn does not use; look at --backend");
@@ -44,7 +44,7 @@ final class StoreOptions {
     return List.of(member(), clustering());
   }
 
-  /** Those that etcd's help shows behind all others. */
+  /** The sections that etcd's help shows last. */
   static List<OptionSection> lastSections() {
     return List.of(features(), unsafe());
   }

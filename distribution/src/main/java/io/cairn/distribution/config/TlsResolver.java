@@ -33,7 +33,7 @@ final class TlsResolver {
     this.dataDir = dataDir;
   }
 
-  /** Finds everything that {@link #resolve} would refuse. */
+  /** Collects every error that {@link #resolve} would throw. */
   void check(Mistakes mistakes) {
     mistakes.check(this::protocols);
     mistakes.check(this::clients);
@@ -110,7 +110,7 @@ final class TlsResolver {
     return Optional.of(values.text(option)).filter(text -> !text.isEmpty()).map(Path::of);
   }
 
-  /** The certificate for listening: the operator's, or one that is made. */
+  /** The certificate for listening: the operator's, or a generated one. */
   private Optional<Credentials> own(String prefix, String side, String urls) {
     Optional<Credentials> given =
         files(prefix + "cert-file", prefix + "key-file", prefix + "key-password-file");

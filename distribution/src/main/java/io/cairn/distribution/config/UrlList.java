@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 
-/** URLs as etcd takes them: separated by commas, without a path, sorted, each once. */
+/**
+ * Parses URL lists as etcd does: comma-separated and without paths. The result is sorted and has no
+ * duplicates.
+ */
 final class UrlList {
-  /** What the operating system has room for. */
+  /** The operating system's limit for the path of a Unix socket. */
   private static final int SOCKET_BYTES_MAX = 107;
 
   private UrlList() {}
@@ -19,7 +22,7 @@ final class UrlList {
   /**
    * The URLs in {@code text}.
    *
-   * @throws ConfigException naming the URL that is not one
+   * @throws ConfigException if a URL is invalid
    */
   static List<String> parse(String option, String text) {
     TreeSet<String> urls = new TreeSet<>();
@@ -64,7 +67,7 @@ final class UrlList {
     return new InetSocketAddress(host, port(authority));
   }
 
-  /** Whether others can find out from the URL where to connect. */
+  /** Whether the URL tells others where to connect. */
   static boolean hasHost(String url) {
     return !scheme(url).startsWith("http") || !host(url).isEmpty();
   }
@@ -78,12 +81,12 @@ final class UrlList {
     return url.substring(0, end);
   }
 
-  /** Whether the URL is a socket of the file system. */
+  /** Whether the URL names a Unix socket. */
   static boolean isSocket(String url) {
     return scheme(url).startsWith("unix");
   }
 
-  /** The file of such a socket: what the URL has for a host belongs to its path, as in etcd. */
+  /** The path of a Unix socket. As in etcd, the URL's host is part of the path. */
   static Path socket(String url) {
     String path = url.substring(url.indexOf(':') + 1);
     return Path.of(path.startsWith("//") ? path.substring(2) : path);
@@ -124,13 +127,13 @@ final class UrlList {
     }
   }
 
-  /** Host and port, and the path if there is one; without what has no meaning here. */
+  /** The host, port and optional path, without the parts of the URL that are ignored. */
   private static String authority(String url) {
     String rest = url.substring(url.indexOf("://") + 3).split("[?#]", 2)[0];
     return rest.substring(rest.lastIndexOf('@') + 1);
   }
 
-  /** Refuses {@code url} if it is a socket of the file system, where members could not reach it. */
+  /** Rejects {@code url} if it names a Unix socket, which peers could not reach. */
   static void refuseSocket(String option, String url) {
     if (isSocket(url)) {
       throw ConfigException.invalid(

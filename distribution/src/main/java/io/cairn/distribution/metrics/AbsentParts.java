@@ -8,10 +8,9 @@ import io.cairn.spi.metrics.MetricSource;
 import java.util.List;
 
 /**
- * Metrics of parts that etcd has and Cairn has not: its former store, its proxy, the steps of its
- * database's commits and its snapshot files; and the pauses that etcd's compaction makes while it
- * holds the database, which nothing waits for here. They stay at zero, as most of them do in etcd;
- * scripts that check a server look whether all names are there.
+ * Metrics of etcd components that Cairn does not have: the v2 store, the proxy, the phases of
+ * database commits, snapshot files, and compaction pauses. They stay at zero, as most of them do in
+ * etcd. They exist because monitoring scripts check that all names are present.
  */
 @ThreadSafe
 final class AbsentParts implements MetricSource {

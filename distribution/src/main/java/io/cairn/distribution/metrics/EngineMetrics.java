@@ -26,14 +26,14 @@ final class EngineMetrics implements MetricSource {
   private final LongAdder reclaiming = new LongAdder();
   private final LongAdder openViews = new LongAdder();
 
-  /** Open engines that publish measurements. The first one serves; another may be under way. */
+  /** Open engines that publish metrics. The first one serves; another may be loading a snapshot. */
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
   EngineMetrics(TimeSource time) {
     this.time = time;
   }
 
-  /** The same engine, measured. */
+  /** Wraps the engine to measure its calls. */
   StorageEngine measured(StorageEngine engine) {
     if (engine instanceof MetricSource source) {
       sources.add(source);

@@ -24,8 +24,8 @@ import java.util.Set;
 /**
  * Publishes the metrics of a server through OpenTelemetry's API, under the same names.
  *
- * <p>Counters and gauges are read when the SDK collects. The API has no histograms of that sort, so
- * each value of a histogram is recorded there too, from now on.
+ * <p>Counters and gauges are read when the SDK collects. The API has no asynchronous histograms, so
+ * each histogram value is also recorded there, from now on.
  *
  * <p>Several servers may publish to one SDK, so every value carries the name of its member.
  */
@@ -40,7 +40,7 @@ final class OpenTelemetryMetrics implements MetricSink, AutoCloseable {
   private final Set<Histogram> forwarded = Collections.newSetFromMap(new IdentityHashMap<>());
   private final BatchCallback callback;
 
-  /** Whether the SDK is asking, and takes values. */
+  /** Whether the SDK is collecting, and so accepts values. */
   private boolean collecting;
 
   OpenTelemetryMetrics(OpenTelemetry telemetry, String member, MetricRegistry registry) {
@@ -59,14 +59,17 @@ final class OpenTelemetryMetrics implements MetricSink, AutoCloseable {
             Arrays.copyOfRange(all, 1, all.length));
   }
 
-  /** Whether these metrics are published to {@code telemetry}, which may be given in two ways. */
-  @SuppressWarnings("ReferenceEquality") // The global one is a shell around that of the program.
+  /**
+   * Whether these metrics are published to {@code telemetry}, directly or through the global
+   * instance.
+   */
+  @SuppressWarnings("ReferenceEquality") // GlobalOpenTelemetry wraps the application's instance.
   boolean isFor(OpenTelemetry telemetry) {
     return provider == telemetry.getMeterProvider();
   }
 
   private synchronized void collect(MetricRegistry registry) {
-    // What cannot be read is missing there, as in any gap; the server's own page logs the reason.
+    // A source that fails leaves a gap. The server's metrics endpoint logs the cause.
     registry.collect(this, (_, _) -> {});
   }
 

@@ -15,19 +15,19 @@ import java.util.stream.Stream;
 
 /**
  * The process as the operating system sees it, under the names that Prometheus' own libraries use,
- * and the memory of the JVM. Of a system without {@code /proc} only the latter is known.
+ * and the memory of the JVM. Without {@code /proc}, only the JVM's memory is reported.
  */
 @ThreadSafe
 final class ProcessMetrics implements MetricSource {
   private static final Path PROCESS = Path.of("/proc/self");
 
-  /** The same on every Linux that Java runs on. */
+  /** USER_HZ, which is the same on every Linux that Java runs on. */
   private static final double TICKS_PER_SECOND = 100;
 
   private static final String RESIDENT = "VmRSS:";
   private static final double KILO = 1024;
 
-  // Fields of /proc/self/stat behind the name of the program.
+  // Fields of /proc/self/stat after the program name.
   private static final int USER_TICKS = 11;
   private static final int SYSTEM_TICKS = 12;
   private static final int START_TICKS = 19;
@@ -47,7 +47,7 @@ final class ProcessMetrics implements MetricSource {
 
   private static void collectProcess(MetricSink sink) throws IOException {
     String stat = Files.readString(PROCESS.resolve("stat"));
-    // The name stands in parentheses and may contain anything.
+    // The name is in parentheses and may contain anything.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     sink.counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.")
         .add((number(fields, USER_TICKS) + number(fields, SYSTEM_TICKS)) / TICKS_PER_SECOND);
@@ -58,7 +58,7 @@ final class ProcessMetrics implements MetricSource {
     sink.gauge(
             "process_virtual_memory_max_bytes",
             "Maximum amount of virtual memory available in bytes.")
-        .add(-1); // As Prometheus' library says that there is no limit.
+        .add(-1); // Prometheus' library reports no limit as -1.
     sink.gauge(
             "process_start_time_seconds", "Start time of the process since unix epoch in seconds.")
         .add(bootSeconds() + number(fields, START_TICKS) / TICKS_PER_SECOND);
@@ -74,7 +74,7 @@ final class ProcessMetrics implements MetricSource {
     collectTraffic(sink);
   }
 
-  /** As {@code status} has it: in {@code stat} it is in pages, whose size differs on ARM. */
+  /** Reads {@code status}, because {@code stat} counts pages, whose size varies on ARM. */
   static double residentBytes(List<String> status) {
     return status.stream()
         .filter(line -> line.startsWith(RESIDENT))

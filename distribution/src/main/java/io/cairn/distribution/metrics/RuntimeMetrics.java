@@ -11,9 +11,9 @@ import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
 
 /**
- * The JVM under the names that Prometheus' library for Go gives to Go's runtime: dashboards for
- * etcd show them, and scripts look whether they are there. What the JVM does not know, such as how
- * many objects there are, is 0.
+ * JVM metrics under the names that Prometheus uses for Go's runtime. Dashboards for etcd show them,
+ * and scripts check that they exist. Values that the JVM does not provide, such as the number of
+ * objects, are 0.
  */
 @ThreadSafe
 final class RuntimeMetrics implements MetricSource {

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Everything that one server measures. */
+/** All metrics of one server. */
 @ThreadSafe
 @Singleton
 public final class ServerMetrics implements AutoCloseable {
@@ -27,7 +27,7 @@ public final class ServerMetrics implements AutoCloseable {
   /** Guarded by this. */
   private final List<OpenTelemetryMetrics> published = new ArrayList<>();
 
-  /** Measures the process, its lanes and what the distribution adds. */
+  /** Measures the process, its lanes and the distribution's additional sources. */
   @Inject
   public ServerMetrics(
       ServerConfig config,
@@ -47,17 +47,17 @@ public final class ServerMetrics implements AutoCloseable {
     further.forEach(registry::add);
   }
 
-  /** The same engine, measured. */
+  /** Wraps the engine to measure its calls. */
   public StorageEngine measured(StorageEngine engine) {
     return engines.measured(engine);
   }
 
-  /** Adds {@code part} if it publishes measurements. */
+  /** Adds {@code part} if it publishes metrics. */
   public void add(Object part) {
     registry.add(part);
   }
 
-  /** Publishes to the OpenTelemetry SDK that the process has registered for all, if any. */
+  /** Publishes to the global OpenTelemetry SDK, if one is registered. */
   public void publish() {
     if (hasGlobalSdk()) {
       publish(GlobalOpenTelemetry.get());
@@ -75,8 +75,8 @@ public final class ServerMetrics implements AutoCloseable {
   }
 
   /**
-   * Publishes through {@code telemetry} until {@link #close}; after all parts were added. Does
-   * nothing if that is done already: values would count twice.
+   * Publishes through {@code telemetry} until {@link #close}. Call it after all parts have been
+   * added. A repeated call does nothing, because values would count twice.
    */
   public synchronized void publish(OpenTelemetry telemetry) {
     if (published.stream().noneMatch(each -> each.isFor(telemetry))) {
@@ -84,7 +84,7 @@ public final class ServerMetrics implements AutoCloseable {
     }
   }
 
-  /** Publishes nowhere any more. */
+  /** Stops publishing. */
   @Override
   public synchronized void close() {
     published.forEach(OpenTelemetryMetrics::close);

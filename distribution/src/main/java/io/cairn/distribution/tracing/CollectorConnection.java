@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Carries the SDK's messages over gRPC's own client, which the server has anyway; the SDK would
- * bring along another HTTP client for it.
+ * Sends the SDK's messages with the gRPC client that the server already has. Otherwise the SDK
+ * would need another HTTP client.
  */
 final class CollectorConnection implements GrpcSender {
   private static final MethodDescriptor.Marshaller<byte[]> BYTES =
@@ -49,7 +49,7 @@ final class CollectorConnection implements GrpcSender {
   private final MethodDescriptor<byte[], byte[]> method;
   private final long timeoutNanos;
 
-  /** A connection in plain text, made by the first message. */
+  /** Creates a plaintext channel, which connects at the first message. */
   CollectorConnection(GrpcSenderConfig config) {
     this.channel =
         NettyChannelBuilder.forTarget(config.getEndpoint().getAuthority()).usePlaintext().build();

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends spans to a collector by OTLP, in batches. Names and attributes are etcd's, so that queries
- * made for it find them.
+ * written for etcd work.
  */
 @ThreadSafe
 public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
@@ -44,7 +44,7 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
 
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** A collector that does not answer must not hold up the end of the server. */
+  /** An unresponsive collector must not delay shutdown. */
   private static final long FLUSH_MILLIS_MAX = 500;
 
   private static final TextMapGetter<Function<String, @Nullable String>> HEADERS =
@@ -61,7 +61,7 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
         }
       };
 
-  /** Has the SDK send by {@link CollectorConnection}, whatever else is on the class path. */
+  /** Makes the SDK send through {@link CollectorConnection}, whatever else is on the class path. */
   private static final class Connections implements ComponentLoader {
     @Override
     public <T> Iterable<T> load(Class<T> part) {
@@ -145,7 +145,7 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
     return Context.current().get(REQUEST);
   }
 
-  /** Sends what is left, if the collector takes it soon. */
+  /** Flushes the remaining spans, with a short timeout. */
   @Override
   public void close() {
     var _ = provider.shutdown().join(FLUSH_MILLIS_MAX, TimeUnit.MILLISECONDS);

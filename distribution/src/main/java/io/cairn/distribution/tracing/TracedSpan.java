@@ -26,12 +26,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The span of a call, and within it that of what the store does for it, which has the details of
- * the request: its keys and never its values.
+ * The span of a call, with a child span for the store's work. The child has the details of the
+ * request, including its keys but never its values.
  */
 @ThreadSafe
 final class TracedSpan implements TracedRequest {
-  /** What the server is to blame for, by OpenTelemetry's conventions for gRPC. */
+  /** The codes that count as server errors in OpenTelemetry's conventions for gRPC. */
   private static final Set<Status.Code> FAULTS =
       EnumSet.of(
           Status.Code.UNKNOWN,
@@ -44,7 +44,7 @@ final class TracedSpan implements TracedRequest {
   private final Tracer tracer;
   private final Span call;
 
-  // Written by the thread that asks the store, before any other thread hears of the request.
+  // Written by the thread that calls the store, before any other thread sees the request.
   private volatile @Nullable Span work;
 
   TracedSpan(Tracer tracer, Span call) {

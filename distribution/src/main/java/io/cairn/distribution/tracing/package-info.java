@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Traces of requests for OpenTelemetry: what {@code --enable-distributed-tracing} switches on.
+ * Request tracing with OpenTelemetry, enabled by {@code --enable-distributed-tracing}.
  *
- * <p>Nothing of this package, and of OpenTelemetry's SDK, is loaded without that option. Start at
- * {@link io.cairn.distribution.tracing.OpenTelemetryTracer}.
+ * <p>Neither this package nor OpenTelemetry's SDK is loaded without that option. Start at {@link
+ * io.cairn.distribution.tracing.OpenTelemetryTracer}.
  */
 @NullMarked
 package io.cairn.distribution.tracing;
