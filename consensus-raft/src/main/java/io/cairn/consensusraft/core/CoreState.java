@@ -27,19 +27,19 @@ final class CoreState {
   /** The last entry that was given to the state machine. */
   long handedOut;
 
-  /** The last entry that it has applied. */
+  /** The last entry that the state machine has applied. */
   long applied;
 
-  /** The weight of the entries between the two. */
+  /** The weight of the entries between applied and handedOut. */
   long applyingBytes;
 
   /** Whether the content of stored entries is being read back, to be applied. */
   boolean readsBack;
 
-  /** The last index up to which its log is known to equal that of this term's leader. */
+  /** The last index up to which this member's log is known to equal that of this term's leader. */
   long verified;
 
-  /** The last index that it has acknowledged to that leader. */
+  /** The last index that this member has acknowledged to that leader. */
   long accepted;
 
   Configuration configuration;

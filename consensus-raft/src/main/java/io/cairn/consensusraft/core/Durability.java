@@ -9,7 +9,7 @@ import java.util.Deque;
  * be committed.
  *
  * <p>Persists are numbered by tokens and complete in order. When the log is truncated while
- * persists are in flight, the entries that they write behind the truncation point are void: their
+ * persists are in flight, the entries that they write after the truncation point are void: their
  * completion must not count for the entries that replace them, which belong to a later token.
  */
 final class Durability {
@@ -71,7 +71,7 @@ final class Durability {
     return index <= commit;
   }
 
-  /** Whether a persist in flight records that. */
+  /** Whether a persist in flight records that the entry at {@code index} is committed. */
   boolean isCommitBeingRecorded(long index) {
     return !pending.isEmpty() && index <= pending.getLast().commit;
   }

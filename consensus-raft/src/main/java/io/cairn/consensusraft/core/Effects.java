@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param send messages to other members
  * @param apply committed entries, durable here, for the state machine
  * @param reads read requests that may be answered
- * @param dropped proposals and reads that were given up, with the reason
+ * @param dropped proposals and reads that were abandoned, with the reason
  * @param role the role of this member after the step
  * @param pages entries to read back from the log, which have no content in memory
  * @param snapshots members that need a snapshot
@@ -33,7 +33,7 @@ public record Effects(
    * @param hardState the state as of this step
    * @param snapshot the snapshot that replaces the whole log, or null
    * @param truncateFrom entries from this index on that were persisted earlier are void; 0 for none
-   * @param entries to write behind the remaining ones
+   * @param entries to write after the remaining ones
    */
   public record Persist(
       long token,
@@ -53,14 +53,14 @@ public record Effects(
   public record ReadReady(Object origin, long index) {}
 
   /**
-   * A proposal, change or read was given up.
+   * A proposal, change or read was abandoned.
    *
    * @param index where its entry was, or 0 if nothing was appended
    * @param term the term of that entry, or 0
    */
   public record Dropped(Object origin, DropReason reason, long index, long term) {}
 
-  /** Why a proposal, change or read was given up. */
+  /** Why a proposal, change or read was abandoned. */
   public enum DropReason {
     /** This member does not lead, or not in the expected term. Nothing was appended. */
     NOT_LEADER,

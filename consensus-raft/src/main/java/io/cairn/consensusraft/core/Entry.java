@@ -30,7 +30,7 @@ public record Entry(
   /** The payload encoding that this version writes. */
   public static final byte CURRENT_FORMAT = 1;
 
-  /** Bytes that an entry counts beside its payload, in every bound of bytes. */
+  /** The overhead that an entry adds to its payload in every byte limit. */
   public static final int OVERHEAD_BYTES = 48;
 
   /**
@@ -44,12 +44,12 @@ public record Entry(
     return new Entry(index, term, kind, CURRENT_FORMAT, (byte) 0, payload, null);
   }
 
-  /** The size of the entry in bounds of memory and message size. */
+  /** The size of the entry for memory and message size limits. */
   public int weight() {
     return payload.length() + OVERHEAD_BYTES;
   }
 
-  /** The same entry without its content, which is in stable storage. */
+  /** A copy of this entry without its content, which is in stable storage. */
   public Entry asStored() {
     return new Entry(index, term, kind, format, flags, STORED, origin);
   }
@@ -60,19 +60,19 @@ public record Entry(
     return payload == STORED;
   }
 
-  /** The same entry at another index. */
+  /** A copy of this entry at another index. */
   Entry at(long other) {
     return new Entry(other, term, kind, format, flags, payload, origin);
   }
 
-  /** The same entry as seen by a member that did not propose it. */
+  /** This entry as seen by a member that did not propose it. */
   public Entry withoutOrigin() {
     return origin == null || origin instanceof Forwarded
         ? this
         : withOrigin(Forwarded.NOT_FORWARDED);
   }
 
-  /** The same entry with another origin. */
+  /** A copy of this entry with another origin. */
   public Entry withOrigin(@Nullable Object other) {
     return new Entry(index, term, kind, format, flags, payload, other);
   }

@@ -35,7 +35,7 @@ final class Following {
 
   void onCommitNotice(Message.CommitNotice notice) {
     follow(notice.header().from());
-    // As with an append: this leader may still replace the entries behind that index.
+    // As with an append: this leader may still replace the entries after that index.
     if (state.log.term(notice.index()) == notice.term()) {
       state.commitTo(Math.min(notice.commit(), notice.index()));
     }
@@ -45,7 +45,7 @@ final class Following {
     long leader = heartbeat.header().from();
     follow(leader);
     // A leader sends at most the commit index that this member has acknowledged. If the log ends
-    // before that, this member has lost entries that it promised to keep, and must not go on.
+    // before that, this member has lost entries that it promised to keep, and must stop.
     InvariantViolation.check(
         heartbeat.commit() <= state.log.last(),
         "a leader counts on entries that are lost here: the data directory is an older copy of"
@@ -81,7 +81,10 @@ final class Following {
     accept(leader, point.index());
   }
 
-  /** Entries have been applied: acknowledges those for which there is room now. */
+  /**
+   * Called after entries have been applied. Acknowledges the entries that now fit within the
+   * backlog limit.
+   */
   void onApplied() {
     if (state.role instanceof Follower
         && state.leader != 0
@@ -94,10 +97,10 @@ final class Following {
   /**
    * The last index up to {@code verified} that this member can acknowledge.
    *
-   * <p>It may apply entries so much more slowly than it receives them that it would fall further
-   * and further behind. As a leader sends only so much ahead, it is slowed down by a member that
-   * delays its acknowledgements. But a new leader can neither commit nor answer reads before a
-   * quorum has its first entry, however many that quorum has to catch up with.
+   * <p>A member may apply entries more slowly than it receives them, and fall ever further behind.
+   * A leader limits its unacknowledged entries, so delayed acknowledgements slow it down. There is
+   * no delay at the start of a term: a new leader can neither commit nor serve reads until a quorum
+   * has its first entry, however large the backlog is.
    */
   private long lastWithRoom(long verified) {
     boolean delays = state.applied < state.commit && state.termStarted();
@@ -119,7 +122,7 @@ final class Following {
   }
 
   /**
-   * Appends the entries that are missing. The entries behind them are truncated only if one
+   * Appends the entries that are missing. The entries after them are truncated only if one
    * conflicts: a delayed append that ends early says nothing about later entries.
    */
   private void appendMissing(List<Entry> entries) {

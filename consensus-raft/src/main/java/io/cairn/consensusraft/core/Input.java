@@ -26,7 +26,7 @@ public sealed interface Input {
   /**
    * A membership change to append, if this member leads and no other change is unapplied.
    *
-   * @param leaves whether the change takes this member's own vote
+   * @param leaves whether the change removes this member's own vote
    */
   record ProposeChange(long expectedTerm, Bytes payload, Object origin, boolean leaves)
       implements Input {}

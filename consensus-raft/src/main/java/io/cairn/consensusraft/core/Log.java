@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tail of the log in memory: the entries behind {@code base} up to {@code last}.
+ * The tail of the log in memory: the entries after {@code base} up to {@code last}.
  *
  * <p>Older entries are in stable storage down to {@code cut}; a follower that needs even older ones
  * gets a snapshot. Entries that are not applied yet are always here: {@code base <= applied}. But
@@ -19,7 +19,9 @@ final class Log {
   // Entry i is at i & (ring.length - 1); the length is a power of two.
   private @Nullable Entry[] ring;
 
-  /** The weight of each entry in the ring, which a stored one has not in memory. */
+  /**
+   * The weight of each entry in the ring, including stored entries, whose payload is not in memory.
+   */
   private int[] weights;
 
   private long base;
@@ -34,13 +36,13 @@ final class Log {
   /** See {@link #acknowledge}. */
   private long acknowledged;
 
-  /** The weight of the entries behind {@code base} up to there, stored or not. */
+  /** The weight of the entries after {@code base} up to {@code acknowledged}, stored or not. */
   private long acknowledgedBytes;
 
   /** The last durable index that {@link #store} has considered. */
   private long considered;
 
-  /** The newest stored entry without a forwarded origin, which stands for all others alike. */
+  /** The newest stored entry without a forwarded origin, shared by all similar entries. */
   private @Nullable Entry shared;
 
   /** The lowest index that was handed out earlier and is void; 0 for none. */
@@ -142,9 +144,9 @@ final class Log {
   }
 
   /**
-   * Releases the content of entries behind {@code handedOut} that have become durable since the
-   * last call, while those in memory weigh more than {@code bytesMax}. They are the last that will
-   * be needed.
+   * Releases the content of entries after {@code handedOut} that have become durable since the last
+   * call, while those in memory weigh more than {@code bytesMax}. They are the last that will be
+   * needed.
    */
   void store(long handedOut, long durable, long bytesMax) {
     if (bytes > bytesMax) {
@@ -211,7 +213,7 @@ final class Log {
   }
 
   /**
-   * Restarts the log behind a snapshot. The outcome of proposals beyond {@code handedOut} is
+   * Restarts the log after a snapshot. The outcome of proposals beyond {@code handedOut} is
    * unknown.
    */
   void resetTo(long index, long term, long handedOut, EffectsBuilder out) {
@@ -275,7 +277,7 @@ final class Log {
     return entries;
   }
 
-  /** All entries behind {@code base}; stored ones have no payload. */
+  /** All entries after {@code base}; stored ones have no payload. */
   List<Entry> all() {
     List<Entry> entries = new ArrayList<>();
     for (long index = base + 1; index <= last; index++) {
@@ -326,9 +328,9 @@ final class Log {
   }
 
   /**
-   * Raises the index up to which this member acknowledges entries towards {@code index}, while
-   * those behind {@code base} up to there weigh no more than {@code bytesMax}. It falls only with
-   * the end of the log.
+   * Raises the index up to which this member acknowledges entries towards {@code index}, while the
+   * entries after {@code base} up to that index weigh no more than {@code bytesMax}. The index
+   * decreases only when the log is truncated.
    *
    * @return that index, but not more than {@code index}
    */

@@ -25,12 +25,12 @@ public sealed interface Message {
    *
    * @param pre whether this is a pre-vote, for which no member changes its state
    * @param forced whether the leader itself asked for the campaign, so that members that hear from
-   *     that leader answer too
+   *     that leader respond too
    */
   record VoteRequest(Header header, boolean pre, boolean forced, long lastIndex, long lastTerm)
       implements Message {}
 
-  /** Answers {@link VoteRequest}. */
+  /** The response to {@link VoteRequest}. */
   record VoteResponse(Header header, boolean pre, boolean granted) implements Message {}
 
   /** Entries that follow the one at {@code prevIndex}; possibly none, as a probe. */
@@ -40,8 +40,8 @@ public sealed interface Message {
 
   /**
    * Sends the commit index to a follower whose log is expected to have an entry of {@code term} at
-   * {@code index}. It is not answered: if it is lost, or the logs differ, the next append or
-   * heartbeat finds out.
+   * {@code index}. It has no response: if it is lost, or the logs differ, the next append or
+   * heartbeat detects that.
    *
    * @param term the term of the entry at {@code index}
    */
@@ -68,11 +68,11 @@ public sealed interface Message {
    */
   record Heartbeat(Header header, long commit, long round) implements Message {}
 
-  /** Answers {@link Heartbeat}. */
+  /** The response to {@link Heartbeat}. */
   record HeartbeatResponse(Header header, long round) implements Message {}
 
   /**
-   * A complete snapshot has been received. Its content travels on a channel of its own; the shell
+   * A complete snapshot has been received. Its content travels on a separate channel; the shell
    * creates this message when all of it has arrived and been checked.
    */
   record InstallSnapshot(Header header, SnapshotPoint point) implements Message {}
@@ -83,7 +83,7 @@ public sealed interface Message {
   /** A follower asks for a read index. */
   record ReadIndexRequest(Header header, long request) implements Message {}
 
-  /** Answers {@link ReadIndexRequest}. */
+  /** The response to {@link ReadIndexRequest}. */
   record ReadIndexResponse(Header header, long request, long index) implements Message {}
 
   /** The sender's term is newer than that of the leader it heard from. */

@@ -40,26 +40,26 @@ final class Progress {
    */
   boolean paused;
 
-  /** Its entries are being read back from stable storage. */
+  /** The follower's entries are being read back from stable storage. */
   boolean paging;
 
   /** An append is due even without new entries, because earlier ones may be lost. */
   boolean due;
 
   /**
-   * Its next heartbeat response lets the leader send again what may be lost. Set once per heartbeat
-   * interval: each read-index round brings a response as well, and a follower that takes no entries
-   * would be sent the same ones thousands of times a second.
+   * Whether the follower's next heartbeat response lets the leader resend entries that may be lost.
+   * Set once per heartbeat interval: each read-index round brings a response as well, and a
+   * follower that accepts no entries would be sent the same ones thousands of times a second.
    */
   boolean mayRepeat = true;
 
-  /** A message from it has arrived since the last quorum check. */
+  /** A message from the follower has arrived since the last quorum check. */
   boolean active;
 
   /** The commit index that the last append or commit notice carried. */
   long sentCommit;
 
-  /** The newest read-index round it has confirmed. */
+  /** The newest read-index round that the follower has confirmed. */
   long confirmedRound;
 
   Progress(long id, long next, Settings settings) {

@@ -300,7 +300,10 @@ public final class RaftCore {
     }
   }
 
-  /** Has the content of the entry, and of some behind it, read back if it is stored. */
+  /**
+   * Whether the entry's content is in memory. If not, requests a read of it and of some later
+   * entries.
+   */
   private boolean isInMemory(long index) {
     if (!state.log.isStored(index)) {
       return true;

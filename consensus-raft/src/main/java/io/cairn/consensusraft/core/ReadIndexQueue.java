@@ -55,7 +55,7 @@ final class ReadIndexQueue {
 
   /**
    * Removes the oldest reads, which have timed out, except for those that the round serves.
-   * Otherwise they would fill the queue of a member that has no leader for long.
+   * Otherwise they would fill the queue of a member that has no leader for a long time.
    */
   void expired(List<?> oldest) {
     int first = waiting.isEmpty() ? -1 : oldest.indexOf(waiting.getFirst());
@@ -64,7 +64,7 @@ final class ReadIndexQueue {
     }
   }
 
-  /** A member's newer request replaces its older ones, which it has given up. */
+  /** A member's newer request replaces its older ones, which it has abandoned. */
   void addRemote(long member, long request) {
     waitingRemotes.removeIf(remote -> remote.member == member);
     waitingRemotes.add(new Remote(member, request));

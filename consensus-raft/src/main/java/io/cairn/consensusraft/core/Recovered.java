@@ -13,7 +13,7 @@ import java.util.List;
  * @param applied the last entry whose effect the state machine holds durably
  * @param appliedTerm the term of that entry
  * @param cut the last index that was compacted away; not above {@code applied}
- * @param entries all durable entries behind {@code applied}
+ * @param entries all durable entries after {@code applied}
  */
 public record Recovered(
     long self,

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replication {
   /**
-   * A leader counts as stalled once it has applied nothing for so many election timeouts. Under
+   * A leader counts as stalled once it has applied nothing for this many election timeouts. Under
    * load a single sync of a slow disk can take longer than one, and the next leader's disk is no
-   * faster: leadership would move on and on.
+   * faster: leadership would keep moving.
    */
   private static final int STALL_TIMEOUTS = 5;
 
@@ -217,7 +217,7 @@ final class Replication {
       leader.transferTo = 0;
     }
     if (!state.configuration.isVoter(state.self)) {
-      // This member has committed the change that takes its vote. It keeps leading until another
+      // This member has committed the change that removes its vote. It keeps leading until another
       // member takes over, but neither counts itself nor accepts proposals: the other members may
       // not know yet that the change is committed. Under the old configuration they could need the
       // vote of this member, whose log may be longer than theirs.
@@ -298,7 +298,8 @@ final class Replication {
       return DropReason.TRANSFERRING;
     }
     // A single proposal of any size is accepted when no other is pending. Committed entries count
-    // until this member's disk has them: others may be faster, and what it lacks is in memory.
+    // until this member's disk has them: others may be faster, and until then the entries stay in
+    // memory.
     long weight = leader.pendingBytes + payload.length();
     return leader.pendingBytes > 0 && weight > state.settings.pendingBytesMax()
         ? DropReason.OVERLOADED
@@ -383,7 +384,7 @@ final class Replication {
   /**
    * Whether this member has applied nothing for {@link #STALL_TIMEOUTS} election timeouts, although
    * further entries are committed. Either the disk of its log or its storage engine hangs. The
-   * cluster goes on, but this member answers none of its clients, and ends no lease.
+   * cluster continues, but this member responds to none of its clients and expires no leases.
    */
   private boolean isStalled(Leader leader) {
     boolean lacksCommitted = state.applied < state.commit;
@@ -408,7 +409,7 @@ final class Replication {
    * there is no other. Among equals it is the one after the voter tried last, which may not
    * campaign before it has applied a membership change. The first one tried is the one after this
    * member: if the engines of several members hang, leadership reaches one that works, and does not
-   * go to and fro between two others.
+   * alternate between two others.
    */
   @Nullable Progress findSuccessor(Leader leader) {
     List<Progress> followers = leader.followers;

@@ -75,8 +75,8 @@ sealed interface Role {
     long lastChange;
 
     /**
-     * No command is accepted before this index is applied: the entry there may take this member's
-     * vote. If its log grew behind that entry while the other members do not know yet that the
+     * No command is accepted before this index is applied: the entry there may remove this member's
+     * vote. If its log grew beyond that entry while the other members do not know yet that the
      * change is committed, no other member could win this member's vote any more.
      */
     long quietUntil;
@@ -101,7 +101,7 @@ sealed interface Role {
      */
     long lacksBehind = -1;
 
-    /** The successive checks that have found no later applied entry than the one before. */
+    /** The number of consecutive checks in which the applied index has not advanced. */
     int checksWithoutProgress;
 
     /** Begins to transfer leadership to {@code voter}. */

@@ -36,12 +36,12 @@ public final class IncarnationGuard {
   }
 
   /**
-   * After so many ticks without effect, a binding is proposed again: a leader that is transferring
-   * leadership, or that has too many proposals, does not append it.
+   * After this many ticks without effect, a binding is proposed again: a leader that is
+   * transferring leadership, or that has too many proposals, does not append it.
    */
   private static final int PROPOSED_AGAIN_TICKS = 20;
 
-  /** How long the records are left alone after a slow write of them, as a multiple of its time. */
+  /** The pause after a slow write of the records, as a multiple of its duration. */
   private static final int RESTS = 4;
 
   private record Proposed(long term, long tick) {}
@@ -60,7 +60,7 @@ public final class IncarnationGuard {
   // Set by the raft lane when a write of the records begins, cleared by their lane when it is over.
   private final AtomicBoolean isSaving = new AtomicBoolean();
 
-  /** The ticks that have found the last write unfinished. */
+  /** The number of ticks for which the last write has been in progress. */
   private int slowTicks;
 
   /** The tick before which the records are not written again. */
@@ -105,8 +105,9 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Has the records written if they have changed, as under load they do with each heartbeat. One
-   * write at a time, and with pauses on a slow disk, which the log needs more urgently.
+   * Schedules a write of the records if they have changed, which under load happens with each
+   * heartbeat. Only one write runs at a time. On a slow disk there are pauses between writes,
+   * because the log has priority.
    */
   private void save() {
     if (isSaving.get()) {
@@ -175,8 +176,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Ends the process once the refusal is recorded. Runs on this lane although it may block, because
-   * this member must not send anything in the meantime.
+   * Terminates the process once the refusal is recorded. Runs on this lane although it may block,
+   * because this member must not send anything in the meantime.
    */
   private void end(String why) {
     long self = core.self();
@@ -206,7 +207,10 @@ public final class IncarnationGuard {
     }
   }
 
-  /** Names the members that refuse; a message for the operator, so without a stack trace. */
+  /**
+   * Names the members that refuse this one. The message is for the operator, so there is no stack
+   * trace.
+   */
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

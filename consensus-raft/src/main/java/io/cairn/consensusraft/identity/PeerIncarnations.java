@@ -56,7 +56,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
    */
   public record Run(long boot, long number) {}
 
-  /** The most records of members that are not in the configuration. */
+  /** The maximum number of records of members that are not in the configuration. */
   static final int UNKNOWN_MEMBERS_MAX = 64;
 
   /** A restart count that no directory reaches. */
@@ -151,7 +151,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return refusalOf(member, incarnation, boot, DirectoryEvidence.NONE);
   }
 
-  /** As above; the run of an accepted member is recorded, so that no other run replaces it. */
+  /**
+   * Checks a handshake with its evidence. The run of an accepted member is recorded, so that no
+   * other run replaces it.
+   */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
     DirectoryEvidence presented = DirectoryEvidence.decode(evidence);

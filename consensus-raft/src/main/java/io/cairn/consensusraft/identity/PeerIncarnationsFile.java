@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code PEERS} beside the log: version, count, then for each member id, incarnation,
- * boot, acknowledged index and the boot of that (8 bytes each, big endian); then for each member,
- * in the same order, the number of its run; then the commit index of this member's own log at its
- * last start, the count of its runs, and boot and number of each; and a CRC-32C. Earlier versions
- * write and read only the part up to the members. The file is replaced atomically, so a crash
- * leaves the old or the new one.
+ * The file {@code PEERS} in the log's directory: version, count, then for each member id,
+ * incarnation, boot, acknowledged index and the boot of that (8 bytes each, big endian); then for
+ * each member, in the same order, the number of its run; then the commit index of this member's own
+ * log at its last start, the count of its runs, and boot and number of each; and a CRC-32C. Earlier
+ * versions write and read only the part up to the members. The file is replaced atomically, so a
+ * crash leaves the old or the new one.
  */
 public final class PeerIncarnationsFile {
   private static final String NAME = "PEERS";

@@ -10,9 +10,9 @@ import io.cairn.spi.network.PeerNetwork;
  * Keeps a restarted member from voting and acknowledging until its peers have checked its
  * directory.
  *
- * <p>A connection to a peer stands once the peer has accepted this member's handshake. If a peer
- * knows a later state of the directory, its refusal must arrive before any message of this member
- * counts. Therefore messages are dropped until all peers are connected, for at most half an
+ * <p>A connection to a peer is established once the peer has accepted this member's handshake. If a
+ * peer knows a later state of the directory, its refusal must arrive before any message of this
+ * member counts. Therefore messages are dropped until all peers are connected, for at most half an
  * election timeout: a peer that is unreachable by then is assumed to be down. Dropped messages are
  * sent again, as after a loss on the network.
  */
@@ -22,7 +22,7 @@ public final class PeerInquiry {
   private final PeerNetwork network;
   private int ticksLeft;
 
-  /** The inquiry of a member whose shortest election timeout is {@code electionTicks}. */
+  /** Creates the inquiry for a member whose shortest election timeout is {@code electionTicks}. */
   public PeerInquiry(RaftCore core, int electionTicks, PeerNetwork network) {
     this.core = core;
     this.network = network;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Two arrays are swapped, so that adding allocates nothing; the lock is held for a store or a
  * swap. The lane is woken only when it is idle: during a sync, any number of items arrive without a
  * system call. Items that can wait ({@link Patience}) do not wake the lane; it takes them with the
- * next item, or when it looks by itself.
+ * next item, or when it next polls.
  *
  * <p><b>Bound.</b> Proposals are counted, with their bytes, from the moment they enter until {@link
  * #leave} is called for them; beyond the bound they are refused. The last eighth of the bound is
@@ -73,7 +73,7 @@ public final class Inbox {
   private final long bytesMax;
   private final int countMax;
 
-  // All below is guarded by this lock.
+  // This lock guards all fields below.
   private final Object lock = new Object();
   private @Nullable Object[] items = new Object[INITIAL];
   private int size;
@@ -154,7 +154,7 @@ public final class Inbox {
     wake(wake);
   }
 
-  /** Proposals have been answered and no longer count in the bound. */
+  /** Proposals have completed and no longer count toward the limit. */
   public void leave(int proposals, long payloadBytes) {
     synchronized (lock) {
       count -= proposals;

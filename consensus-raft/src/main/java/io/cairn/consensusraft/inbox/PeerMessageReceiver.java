@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetwork.Gate {
   public static final long WAITING_BYTES_MAX = 32 << 20;
 
-  // Memory that a frame takes beside its bytes, so that many small frames are bounded as well.
+  // Memory that a frame takes in addition to its bytes, so that many small frames are bounded as
+  // well.
   private static final int FRAME_OVERHEAD = 512;
 
   private final long self;

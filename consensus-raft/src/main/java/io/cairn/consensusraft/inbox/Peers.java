@@ -16,9 +16,9 @@ import java.util.List;
  */
 @OnLane("raft")
 public final class Peers {
-  // With an append or forwarded proposals behind them, that many bytes are still less than a MiB.
-  // In
-  // a heap with regions of 2 MiB, larger arrays would take a whole region each, at both ends.
+  // The size at which a frame is sent. With one more append or forward message, it is still less
+  // than 1 MiB. In a heap with regions of 2 MiB, larger arrays would take a whole region each, at
+  // both ends.
   private static final int FRAME_BYTES = 256 << 10;
 
   private final PeerNetwork network;

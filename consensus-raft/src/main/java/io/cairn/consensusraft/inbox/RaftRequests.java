@@ -11,7 +11,7 @@ import io.cairn.spi.network.PeerNetwork;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Items of the inbox beside plain proposals and inputs of the core. */
+/** Items of the inbox other than plain proposals and inputs of the core. */
 public sealed interface RaftRequests {
   /** A membership change. */
   record Change(ConfigurationChange change, Proposal proposal) implements RaftRequests {

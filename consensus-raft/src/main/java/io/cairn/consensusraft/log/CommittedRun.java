@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Committed entries on their way to the state machine: ordinary ones, or one change. */
+/**
+ * Committed entries on their way to the state machine: ordinary entries, or one membership change.
+ */
 public final class CommittedRun {
   /** The configuration as applied so far. */
   @OnLane("apply")

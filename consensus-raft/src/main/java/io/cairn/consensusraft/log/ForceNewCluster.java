@@ -37,7 +37,7 @@ public final class ForceNewCluster {
   /**
    * Appends those entries; none if this member is the only one already.
    *
-   * @return the entries of the log behind the applied state, and the hard state that goes with them
+   * @return the entries of the log after the applied state, and the hard state that goes with them
    */
   static Severed sever(
       Wal wal, RecoveredLog log, ConsensusOptions options, AppliedPoint applied, EventLog events)

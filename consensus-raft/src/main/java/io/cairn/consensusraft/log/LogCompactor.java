@@ -10,9 +10,9 @@ import java.util.TreeMap;
 /**
  * Decides how much of the log can be compacted. Entries that the state machine could still need
  * stay (C10). While there are other members, so do the entries that a slightly lagging member, or
- * one that is receiving a snapshot, will need next. What is written while the snapshot is checked
- * and installed may be more than the log usually keeps, so those entries stay until the member has
- * them: otherwise it would need the next snapshot at once, and again after that.
+ * one that is receiving a snapshot, will need next. More entries may be written during the check
+ * and installation of a snapshot than the log usually keeps. They stay until the member has them,
+ * or it would need one snapshot after another.
  */
 @OnLane("raft")
 public final class LogCompactor {
@@ -21,8 +21,8 @@ public final class LogCompactor {
    *
    * @param entries the number of applied entries to keep, within the bound of bytes
    * @param bytes the bound for entries that other members may need
-   * @param bytesWhileSending the same while a snapshot is sent to one of them, and until it has the
-   *     entries since
+   * @param bytesWhileSending the bound while a snapshot is sent to one of them, and until it has
+   *     the entries since
    * @param memoryBytes how many bytes of applied entries stay in memory for followers
    */
   public record Kept(long entries, long bytes, long bytesWhileSending, int memoryBytes) {
@@ -35,7 +35,10 @@ public final class LogCompactor {
     }
   }
 
-  /** After so many ticks without progress, a member that has a snapshot is not waited for. */
+  /**
+   * After this many ticks without progress, entries are no longer kept for a member that received a
+   * snapshot.
+   */
   private static final int IDLE_TICKS_MAX = 100;
 
   /** The entries that are kept for a member with a snapshot. */
@@ -63,7 +66,7 @@ public final class LogCompactor {
   /** Where the log ended at the last tick. */
   private long lastIndexBefore = Long.MAX_VALUE;
 
-  /** The last request to compact the log, and what the log held then. */
+  /** The last request to compact the log, and the log's last index and term at that time. */
   private Asked asked = new Asked(new LogWork.Cut(0, 0, 0), 0, 0);
 
   /**
@@ -100,7 +103,10 @@ public final class LogCompactor {
     }
   }
 
-  /** Whether a member has caught up, except for the entries of one tick, or has stopped to. */
+  /**
+   * Whether a member has caught up, except for the entries of one tick, or has stopped making
+   * progress.
+   */
   private boolean needsNoMore(long member, Pin pin) {
     if (pin.sending) {
       return false;

@@ -64,7 +64,7 @@ public final class LogOpening {
     }
   }
 
-  /** Where the log of a member begins that has not started yet. */
+  /** The index at which the log begins, for a member that has not started yet. */
   public static long cutIndex(ConsensusOptions options, WalOptions walOptions, Disk disk) {
     WalIdentity identity =
         new WalIdentity(options.clusterId(), options.memberId(), options.incarnation());
@@ -76,7 +76,7 @@ public final class LogOpening {
     }
   }
 
-  /** Creates a log that begins behind {@code point}, as after installing a snapshot there. */
+  /** Creates a log that begins after {@code point}, as after installing a snapshot there. */
   public static void begin(
       ConsensusOptions options,
       WalOptions walOptions,

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where work on the log and on the state machine is done: at once while this member is alone, on
- * lanes of their own otherwise.
+ * Runs work on the log and the state machine: inline while this member is alone, and on separate
+ * lanes otherwise.
  *
  * <p>The owning thread of the log and the state machine changes only while no work is pending, so
  * two threads never use them at once. Handing work to a lane, and its result to the inbox, makes

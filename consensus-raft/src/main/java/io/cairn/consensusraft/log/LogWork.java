@@ -21,14 +21,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on the log. An I/O error ends the process: the durable part of the log is unknown then, and
- * a repeated sync may succeed without having written anything.
+ * Work on the log. An I/O error terminates the process: the durable part of the log is unknown
+ * then, and a repeated sync may succeed without having written anything.
  */
 @OnLane("log")
 public final class LogWork {
   /**
-   * The bytes after which queued persists are made durable although more are waiting: followers
-   * acknowledge nothing before that, and a leader sends only so much ahead.
+   * The bytes after which queued persists are synced although more are waiting. Followers
+   * acknowledge nothing before the sync, and a leader limits its unacknowledged entries.
    */
   private static final long SYNC_BYTES = 8 << 20;
 
@@ -65,8 +65,8 @@ public final class LogWork {
   }
 
   /**
-   * Makes queued persists durable, as many as one sync is worth; null if earlier calls did. There
-   * is a call for each persist, so none is left over.
+   * Makes queued persists durable, up to the limit of one sync; null if earlier calls emptied the
+   * queue. There is a call for each persist, so none is left over.
    */
   public @Nullable Input persist() {
     Persist persist = queue.poll();

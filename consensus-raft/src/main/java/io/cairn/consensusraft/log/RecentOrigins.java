@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The origins of the newest log entries, which the log does not store. A follower that lags behind
  * the entries in the leader's memory is sent entries that were read back. Without their origins it
- * could not answer the clients that proposed them.
+ * could not respond to the clients that proposed them.
  */
 @OnLane("log")
 final class RecentOrigins {

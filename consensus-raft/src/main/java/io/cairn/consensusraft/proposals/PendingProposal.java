@@ -11,7 +11,7 @@ import io.cairn.spi.consensus.Proposal;
  * @param deadline when the proposal times out for its caller
  */
 public record PendingProposal(Object origin, long deadline) {
-  /** The size of the proposal in bounds. */
+  /** The size of the proposal for byte limits. */
   public int weight() {
     return origin instanceof RaftRequests.Change change
         ? change.proposal().payload().length()

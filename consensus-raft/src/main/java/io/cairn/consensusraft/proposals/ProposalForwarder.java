@@ -33,7 +33,7 @@ public final class ProposalForwarder {
   private static final int FORWARD_BYTES = 512 << 10;
   private static final int FORWARD_COUNT = 1024;
 
-  // The bytes that may be unanswered: within the bound of the leader's receiver.
+  // The maximum unacknowledged bytes, which fit within the limit of the leader's receiver.
   private static final long WINDOW_BYTES = PeerMessageReceiver.WAITING_BYTES_MAX / 2;
   private static final int WINDOW_COUNT = 8192;
 
@@ -58,7 +58,7 @@ public final class ProposalForwarder {
   private final LinkedHashMap<Long, Sent> sent = new LinkedHashMap<>();
   private long nextSequence = 1;
 
-  /** The term to whose leader the unanswered proposals were sent. */
+  /** The term to whose leader the outstanding proposals were sent. */
   private long windowTerm;
 
   private long windowBytes;
@@ -74,7 +74,7 @@ public final class ProposalForwarder {
     this.boot = boot;
   }
 
-  /** Whether no proposal is unanswered. */
+  /** Whether no proposal is outstanding. */
   public boolean isEmpty() {
     return sent.isEmpty();
   }

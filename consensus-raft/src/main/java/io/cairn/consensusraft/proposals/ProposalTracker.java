@@ -176,7 +176,7 @@ public final class ProposalTracker {
     }
   }
 
-  /** Proposals that were refused for a moment may be tried again. */
+  /** Proposals that were refused temporarily may be tried again. */
   public void retry() {
     waiting.addAll(held);
     held.clear();
@@ -197,7 +197,7 @@ public final class ProposalTracker {
   /** All held proposals, as inputs of the core of a leader, whose last step is over. */
   public List<Input> unpark() {
     if (!unparked.isEmpty()) {
-      unparked.clear(); // They may take as much memory as all proposals that wait.
+      unparked.clear(); // The map may hold as much memory as all waiting proposals.
     }
     if (waiting.isEmpty()) {
       return List.of();

@@ -46,7 +46,7 @@ final class ElectionTickAdvance {
     this.over = silentTicks <= 0;
   }
 
-  /** For a member whose shortest election timeout is {@code electionTicks}. */
+  /** Creates an instance for a member whose shortest election timeout is {@code electionTicks}. */
   static ElectionTickAdvance of(
       RaftCore core,
       int electionTicks,

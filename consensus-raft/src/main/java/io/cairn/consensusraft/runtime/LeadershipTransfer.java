@@ -63,7 +63,7 @@ final class LeadershipTransfer {
     return successor;
   }
 
-  /** Whether stopping has to wait for the transfer, which has a time limit. */
+  /** Whether stopping has to wait for the transfer, which has a timeout. */
   boolean holdsStop(long now) {
     long leader = core.role().leader();
     handingOver &= (leader == 0 || leader == core.self()) && stopDeadline - now > 0;

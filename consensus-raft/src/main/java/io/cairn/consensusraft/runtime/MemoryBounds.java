@@ -4,18 +4,21 @@ package io.cairn.consensusraft.runtime;
 /**
  * The bytes of entries that the core may hold, according to the heap.
  *
- * <p>A leader holds all pending proposals, and what it sends ahead once more for each follower.
+ * <p>A leader holds all pending proposals, plus a copy of the entries in flight to each follower.
  * With a small heap, slow connections to two followers could fill it.
  *
  * @param inflightBytes sent to one follower and not acknowledged
  * @param pendingBytes proposals that a leader has not handed out for applying
- * @param backlogBytes entries whose content stays in memory until the member applies them; what the
- *     leader sends ahead comes on top
+ * @param backlogBytes entries whose content stays in memory until the member applies them; entries
+ *     in flight from the leader are additional
  */
 record MemoryBounds(int inflightBytes, int pendingBytes, long backlogBytes) {
   private static final int MIB = 1 << 20;
 
-  /** For a member whose own proposals may have {@code waitingBytes}, a sixteenth of its heap. */
+  /**
+   * The bounds for a member whose own proposals may have {@code waitingBytes}, a sixteenth of its
+   * heap.
+   */
   static MemoryBounds of(long waitingBytes) {
     long heapShare = waitingBytes * 16 / 6;
     int inflight = Math.clamp(heapShare / 4, 4 * MIB, 16 * MIB);

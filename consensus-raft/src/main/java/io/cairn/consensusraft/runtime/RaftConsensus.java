@@ -83,14 +83,14 @@ public final class RaftConsensus implements Consensus, MetricSource {
   // Written once by start(); until then requests wait in the inbox.
   private volatile @Nullable RaftLoop loop;
 
-  // Written and read as above. The evidence about this member's directory for its peers, read by
-  // the network.
+  // The evidence about this member's directory for its peers. Written once by start(), read by the
+  // network.
   private volatile Bytes evidence = Bytes.EMPTY;
 
-  // Written and read as above.
+  // Written once by start(), read by any thread.
   private volatile @Nullable LogWork log;
 
-  // Written and read as above; until then no snapshot is received.
+  // Written once by start(); until then no snapshot is received.
   private volatile @Nullable SnapshotExchange states;
 
   /** Creates a member without starting it. */
@@ -107,7 +107,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     this(options, RaftSizes.STANDARD, disk, scheduler, time, rng, events, exit, network);
   }
 
-  /** As above with other sizes, for simulations. */
+  /** Creates a member with custom sizes, for simulations. */
   public RaftConsensus(
       ConsensusOptions options,
       RaftSizes sizes,
@@ -162,7 +162,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
    * is at {@code point} without having applied an entry. The log begins after that point, so
    * members that join later receive a snapshot. Durable when this returns.
    *
-   * @param options of which only the ids count
+   * @param options only the ids are used
    * @throws ConsensusException if a log exists already, or it cannot be written
    */
   public static void begin(
@@ -361,7 +361,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     }
   }
 
-  /** Ends the process if other members have refused this data directory before. */
+  /** Terminates the process if other members have refused this data directory before. */
   private void judgeSelf(PeerIncarnations records) {
     long self = options.memberId();
     if (options.goesOnAlone()) {
@@ -409,7 +409,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
         defaults.readsMax(),
         sizes.kept().memoryBytes(),
         backlogBytes,
-        // A member that was away lacks at most what the leader has kept for it.
+        // A member that was offline lacks at most the entries that the leader has kept for it.
         Math.max(backlogBytes, sizes.kept().bytes()));
   }
 

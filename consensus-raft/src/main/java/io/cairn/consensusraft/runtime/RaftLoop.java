@@ -44,10 +44,10 @@ import org.jspecify.annotations.Nullable;
  * Passes queued events to the core and carries out its effects.
  *
  * <p>A put of a single member takes this path: the inbox is drained; the core appends; the log is
- * written and synced; the core commits; the state machine applies, publishes and answers. All of
+ * written and synced; the core commits; the state machine applies, publishes and responds. All of
  * that happens in one {@link #drain} on one thread, while new arrivals form the next batch. With
- * other members, their messages are sent first, and log and state machine work on lanes of their
- * own while this one continues.
+ * other members, their messages are sent first, and log and state machine work on separate lanes
+ * while this one continues.
  *
  * <p>The obligations to the core (O1-O3, O6) are kept by {@code DurableOutbox}, by {@code
  * LogPipeline}, which gets its work in the order of the effects, and by the core itself, which
@@ -397,7 +397,7 @@ final class RaftLoop {
       ReadWaiters.Group group = (ReadWaiters.Group) read.origin();
       reads.answer(group, read.index());
     }
-    if (!closing) { // A member that stops leaves what is only stored to its next run.
+    if (!closing) { // A stopping member leaves stored entries for its next run to apply.
       for (Effects.Page page : effects.pages()) {
         logPipeline.onLog(() -> log.page(page));
       }

@@ -21,7 +21,7 @@ public record RaftSizes(
     int appendBytesMax,
     int inflightMax,
     long backlogBytesMax) {
-  /** As above, with as many unapplied entries in memory as the heap permits. */
+  /** Creates sizes that keep as many unapplied entries in memory as the heap permits. */
   public RaftSizes(WalOptions wal, LogCompactor.Kept kept, int appendBytesMax, int inflightMax) {
     this(wal, kept, appendBytesMax, inflightMax, Long.MAX_VALUE);
   }
@@ -31,7 +31,7 @@ public record RaftSizes(
       new RaftSizes(
           WalOptions.in(RaftConsensus.DIRECTORY), LogCompactor.Kept.STANDARD, 512 << 10, 512);
 
-  /** As above with another size of the log. */
+  /** Returns a copy with other log sizes. */
   RaftSizes with(WalOptions otherWal, LogCompactor.Kept otherKept) {
     return new RaftSizes(otherWal, otherKept, appendBytesMax, inflightMax, otherKept.memoryBytes());
   }

@@ -33,8 +33,8 @@ final class StatusPublisher {
   private volatile long readable = Consensus.NO_INDEX;
   private volatile ConsensusStatus status;
 
-  // The same: the indexes that other members have acknowledged, while this one leads; alternating
-  // ids and indexes, in an array that is never changed.
+  // Written by the raft lane, read by any thread. The indexes that other members have acknowledged,
+  // while this one leads; alternating ids and indexes, in an array that is never changed.
   private volatile long[] acknowledged = {};
 
   StatusPublisher(RaftCore core) {

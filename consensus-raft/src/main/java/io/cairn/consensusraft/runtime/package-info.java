@@ -6,9 +6,9 @@
  * <p>All events enter through one {@code Inbox}, which the raft lane drains at once: the events
  * that waited together become one step of the core, one append, one write, one sync. A single
  * member writes, syncs and applies on the raft lane, because a handover between threads costs more
- * than the work itself; otherwise the log and the state machine have lanes of their own. Both cases
- * run the same code: work is either done at once or handed to its lane, and its outcome enters the
- * core as an input.
+ * than the work itself; otherwise the log and the state machine have separate lanes. Both cases run
+ * the same code: work is either done at once or handed to its lane, and its outcome enters the core
+ * as an input.
  *
  * <p>The packages {@code inbox}, {@code proposals}, {@code log} and {@code identity} do parts of
  * the work. None of them looks inside a command.

@@ -28,7 +28,7 @@ final class OutgoingTransfer {
 
   private long unansweredBytes;
 
-  /** The last frame sent, which is repeated when no part is unacknowledged. */
+  /** The last frame sent, which is resent when no part is unacknowledged. */
   private Bytes last;
 
   long nextSequence;

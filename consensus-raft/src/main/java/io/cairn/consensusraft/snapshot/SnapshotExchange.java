@@ -52,7 +52,7 @@ public final class SnapshotExchange {
   /**
    * The member that exchanges snapshots.
    *
-   * @param bytesPerSecondMax how fast states are sent, 0 for no limit
+   * @param bytesPerSecondMax the maximum rate of outgoing snapshots, 0 for no limit
    */
   public record Member(long id, long incarnation, long bytesPerSecondMax) {}
 

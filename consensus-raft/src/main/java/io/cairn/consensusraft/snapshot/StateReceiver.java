@@ -191,7 +191,7 @@ final class StateReceiver {
   }
 
   /**
-   * Gives up a sender from which nothing arrives.
+   * Aborts the transfer if the sender has timed out.
    *
    * @return whether a transfer remains to be checked
    */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transfer begins with the receiver's request for a position; then each acknowledgement makes
  * room for further parts. Unacknowledged parts are sent again, and a receiver that has vanished is
- * given up. The leader is notified and decides whether to begin again.
+ * abandoned. The leader is notified and decides whether to begin again.
  */
 @OnLane("snapshot")
 final class StateSender {
@@ -31,8 +31,8 @@ final class StateSender {
   static final int UNANSWERED_MAX = 16;
 
   /**
-   * No further part follows so many bytes. Only parts with large values reach it: each holds at
-   * least one record, and the network's queues drop what exceeds them.
+   * The maximum unacknowledged bytes. Only parts with large values reach it: each part holds at
+   * least one record, and the network's queues drop frames beyond their limit.
    */
   static final long UNANSWERED_BYTES_MAX = 8 << 20;
 
@@ -266,7 +266,7 @@ final class StateSender {
   }
 
   /**
-   * Sends unacknowledged parts again, and gives up receivers that do not respond.
+   * Sends unacknowledged parts again, and abandons receivers that do not respond.
    *
    * @return whether a transfer remains to be checked
    */
@@ -291,8 +291,8 @@ final class StateSender {
   }
 
   /**
-   * Whether a silent receiver may be checking and installing the complete snapshot, which takes as
-   * long as it takes, or working on a part.
+   * Whether a silent receiver may be checking and installing the complete snapshot, which has no
+   * timeout, or working on a part.
    */
   private static boolean mayBeWorking(OutgoingTransfer outgoingTransfer, long silentNanos) {
     return outgoingTransfer.ended

@@ -16,8 +16,8 @@ import io.cairn.spi.environment.OnLane;
 @OnLane("snapshot")
 final class TransferThrottle {
   /**
-   * The length of pauses, as a multiple of the work, or of the time for a part at the maximum rate
-   * if less.
+   * The length of pauses, as a multiple of the work time or of a part's time at the maximum rate,
+   * whichever is less.
    */
   static final int RESTS = 7;
 

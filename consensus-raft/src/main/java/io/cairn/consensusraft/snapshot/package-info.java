@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Transfers snapshots between members, part by part, on a lane and a channel of their own, so that
+ * Transfers snapshots between members, part by part, on a dedicated lane and channel, so that
  * neither storage nor network can delay a heartbeat.
  *
- * <p>A transfer: the leader announces itself; the receiver reports how far an earlier transfer
- * came; the leader sends parts, a few of them unacknowledged at a time, and at last the index and
- * term of the state; the receiver checks the whole, hands it to the raft lane, and answers when it
- * is installed. Lost parts are sent again, and a vanished peer is given up. Either side can begin
+ * <p>A transfer: the leader announces itself; the receiver reports how far an earlier transfer got;
+ * the leader sends parts, a few of them unacknowledged at a time, and finally the index and term of
+ * the state; the receiver checks the whole, hands it to the raft lane, and responds when it is
+ * installed. Lost parts are sent again, and a vanished peer is abandoned. Either side can begin
  * again, with any leader, and resumes from the receiver's position. docs/cluster-protocol.md has
  * the messages.
  *

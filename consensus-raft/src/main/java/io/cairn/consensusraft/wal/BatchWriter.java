@@ -26,7 +26,7 @@ final class BatchWriter {
     return buffer.position();
   }
 
-  /** Begins a batch at the start of the buffer, behind {@code header} if there is one. */
+  /** Begins a batch at the start of the buffer, after {@code header} if there is one. */
   void begin(SegmentHeader header) {
     buffer.clear();
     header.write(buffer);
@@ -75,7 +75,7 @@ final class BatchWriter {
   /**
    * Completes the batch and makes the buffer ready to be written at {@code offset}.
    *
-   * @param batchOffset the file offset of the batch itself, behind a segment header
+   * @param batchOffset the file offset of the batch itself, after a segment header
    * @return the last checksum, the chain of the next batch
    */
   int finish(long salt, long batchOffset, Position durable, long commit, int chain) {

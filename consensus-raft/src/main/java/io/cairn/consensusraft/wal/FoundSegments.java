@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segments found when a log is opened, with their files open: those in use, a sequence without
- * gaps; those behind them, which are prepared; and those before a gap, which are left over.
+ * gaps; those after them, which are prepared; and those before a gap, which are left over.
  */
 final class FoundSegments implements AutoCloseable {
   private final Disk disk;

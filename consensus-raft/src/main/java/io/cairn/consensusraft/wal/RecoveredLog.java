@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex the last index in the log, {@code cutIndex} if there is none
  * @param configuration the newest recorded membership, of which only the incarnations are used,
  *     since the state machine has newer members; null if none was recorded
- * @param entries those behind the requested index; the content of the last ones may be only stored
+ * @param entries the entries after the requested index; the content of the last ones may be only
+ *     stored
  * @param bindings all entries of kind BINDING, at any index
  * @param tornBytes the length of an unfinished write that was removed
  */

@@ -30,10 +30,10 @@ final class Replay {
   private @Nullable Configuration configuration;
 
   /**
-   * An empty log, which collects the entries behind {@code after}.
+   * An empty log, which collects the entries after {@code after}.
    *
-   * @param contentBytesMax commands beyond so many bytes are collected without their content, which
-   *     would fill a small heap
+   * @param contentBytesMax commands beyond this many bytes are collected without their content,
+   *     which would fill a small heap
    */
   Replay(long after, long contentBytesMax) {
     this.after = after;
@@ -134,7 +134,7 @@ final class Replay {
     return cutIndex;
   }
 
-  /** Whether all entries behind that index were found. */
+  /** Whether all entries after the compacted index were found. */
   boolean isComplete() {
     return runs.first(lastIndex + 1) <= cutIndex + 1;
   }

@@ -76,7 +76,7 @@ final class RunIndex {
     return runs.isEmpty() ? none : runs.getLast().last;
   }
 
-  /** The run that holds {@code index}, and those behind it. */
+  /** The run that holds {@code index}, and all later runs. */
   List<Run> from(long index) {
     List<Run> result = new ArrayList<>();
     for (Run run : runs) {

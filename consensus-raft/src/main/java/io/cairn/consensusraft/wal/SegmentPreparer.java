@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * overwriting allocated blocks takes two thirds of the time of one after extending a file, and
  * creating a file costs as much as a hundred syncs.
  *
- * <p>Segments are created on the background lane, from recycled files or from nothing. If none is
+ * <p>Segments are created on the background lane, from recycled files or from scratch. If none is
  * ready, the caller's lane creates one; such stalls are counted.
  */
 @ThreadSafe
@@ -34,8 +34,8 @@ final class SegmentPreparer {
   private static final String SPARE_PREFIX = "spare-";
 
   /**
-   * How much of a new file is written before it is synced: the file system makes a sync of the log
-   * wait until what other files hold is written, too.
+   * How much of a new file is written between syncs. The file system makes a sync of the log wait
+   * for the dirty data of other files too.
    */
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -164,8 +164,8 @@ final class SegmentPreparer {
         }
       }
     } catch (IOException e) {
-      // The log creates the segment itself when it needs it, and ends the process if that fails
-      // too.
+      // The log creates the segment itself when it needs it, and terminates the process if that
+      // fails too.
       log.warn("cannot prepare a log segment", field("error", String.valueOf(e)));
     }
   }
@@ -208,8 +208,8 @@ final class SegmentPreparer {
     disk.rename(source, path);
     disk.syncDirectory(options.directory());
     DiskFile file = disk.open(path);
-    // Last: after a failure the next attempt replaces this file. An unused file between segments in
-    // use would pass for a damaged one at the next start.
+    // This comes last, so that after a failure the next attempt replaces this file. An unused file
+    // between segments in use would be mistaken for a damaged one at the next start.
     nextSequence = sequence + 1;
     return new Segment(sequence, path, file, WalFormat.salt(identity, sequence));
   }

@@ -24,12 +24,12 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * The open log.
  *
- * <p>{@link #append} buffers, and {@link #sync} brings the buffer to the file with one write and
- * one sync. Everything before a completed sync survives a power failure; everything since may be
- * lost, but only from the end.
+ * <p>{@link #append} buffers, and {@link #sync} flushes the buffer with one write and one sync.
+ * Everything before a completed sync survives a power failure; everything since may be lost, but
+ * only from the end.
  *
  * <p><b>Threads.</b> One at a time, the log lane. <b>Failure.</b> An {@link IOException} is final:
- * the content of the disk is unknown, and the process has to end.
+ * the content of the disk is unknown, and the process must exit.
  */
 @OnLane("log")
 public final class Wal implements AutoCloseable {
@@ -44,10 +44,10 @@ public final class Wal implements AutoCloseable {
   private final RunIndex runs;
   private RecoveredLog recovered;
 
-  /** In use, ascending; the last one is written to. */
+  /** The segments in use, ascending. The last one is written to. */
   private final Deque<Segment> segments = new ArrayDeque<>();
 
-  /** Compacted away, but the record of that is not durable yet. */
+  /** Segments that were compacted away by a record that is not durable yet. */
   private final List<Segment> obsolete = new ArrayList<>();
 
   /** Where the next write goes in the current segment; buffered bytes are not counted. */
@@ -95,7 +95,7 @@ public final class Wal implements AutoCloseable {
     this.configuration = recorded == null ? Configuration.EMPTY : recorded;
   }
 
-  /** As below, with the content of all entries. */
+  /** Opens the log, and recovers the content of all entries after {@code after}. */
   public static Wal open(
       Disk disk,
       WalOptions options,
@@ -111,8 +111,8 @@ public final class Wal implements AutoCloseable {
    * Opens the log, and creates it if there is none.
    *
    * @param background the lane that prepares segments
-   * @param after the index behind which entries are needed
-   * @param contentBytesMax after so many bytes of entries, commands are recovered without their
+   * @param after the index after which entries are needed
+   * @param contentBytesMax after this many bytes of entries, commands are recovered without their
    *     content, which has to be read when it is needed
    * @throws WalDamagedException if data that had been durable is missing
    */
@@ -201,7 +201,7 @@ public final class Wal implements AutoCloseable {
     if (snapshot != null || replaces(persist.entries())) {
       // The open batch keeps the former commit index. The new one may cover what is written next,
       // and a crash may leave this batch as the last one: the entries that are still in the log
-      // then would pass for committed and be applied, although they never were.
+      // then would be treated as committed and applied, although they were never committed.
       write();
     }
     commit = state.commit();
@@ -349,7 +349,7 @@ public final class Wal implements AutoCloseable {
     return !entries.isEmpty() && entries.getFirst().index() <= runs.last(0);
   }
 
-  /** Begins a batch, so that entries behind the snapshot share none with those before it. */
+  /** Begins a batch, so that entries after the snapshot share none with those before it. */
   private void takeSnapshot(SnapshotPoint snapshot) throws IOException {
     cutIndex = snapshot.index();
     cutTerm = snapshot.term();
@@ -418,7 +418,7 @@ public final class Wal implements AutoCloseable {
     Position end = Position.NOWHERE;
     if (previous != null) {
       end = new Position(previous.sequence(), offset);
-      // Without the mark, a log that has lost its newest files would pass for a complete one.
+      // Without the mark, a log that has lost its newest files would appear complete.
       SegmentHeader.markContinued(previous);
       // A segment may be used only if all before it are durable; otherwise a crash could leave a
       // gap.

@@ -4,9 +4,9 @@ package io.cairn.consensusraft.wal;
 /**
  * The files of a log.
  *
- * @param directory of the segments, relative to the disk
+ * @param directory the directory of the segments, relative to the disk
  * @param segmentBytes the size of a segment, a multiple of 4096
- * @param readyMin how many prepared segments are kept beside the current one
+ * @param readyMin how many prepared segments are kept in addition to the current one
  */
 public record WalOptions(String directory, int segmentBytes, int readyMin) {
 
@@ -26,7 +26,7 @@ public record WalOptions(String directory, int segmentBytes, int readyMin) {
     return new WalOptions(directory, 16 << 20, 2);
   }
 
-  /** The largest payload of an entry that fits into a segment beside its headers. */
+  /** The largest payload of an entry that fits into a segment along with its headers. */
   public int payloadBytesMax() {
     return segmentBytes - segmentBytes / 8 - WalFormat.FIRST_BATCH;
   }

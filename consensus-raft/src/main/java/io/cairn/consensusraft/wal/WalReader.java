@@ -114,7 +114,7 @@ final class WalReader {
       return !entries.isEmpty() && bytes >= bytesMax;
     }
 
-    /** Entries behind {@code index} are void in everything read from here on. */
+    /** Entries after {@code index} are void in everything read from here on. */
     void limitTo(long index) {
       last = index;
     }

@@ -14,9 +14,9 @@ import java.util.Map;
  * acknowledged.
  *
  * <p>The segments in use form a sequence without gaps, in which each says where the one before
- * ended. Behind them come prepared but unused segments. Evidence that a record had been durable is
- * searched in every batch behind it, in unused segments as well: a segment whose headers were lost
- * must not pass for an unused one.
+ * ended. Prepared but unused segments follow them. Every later batch is searched for evidence that
+ * a record had been durable, in unused segments as well: a segment whose headers were lost must not
+ * be mistaken for an unused one.
  */
 final class WalRecovery implements AutoCloseable {
   private final WalOptions options;
@@ -163,14 +163,14 @@ final class WalRecovery implements AutoCloseable {
     while (dirtyEnd > at && content.getLong(dirtyEnd - 8) == 0) {
       dirtyEnd -= 8;
     }
-    // Recycled segments have old batches there, which are not a torn write. But the bytes behind
-    // the last valid batch must not be mistaken for its successor, so everything up to the last
-    // batch of this segment's present use is overwritten.
+    // Recycled segments have old batches there, which are not a torn write. But the bytes after the
+    // last valid batch must not be mistaken for its successor, so everything up to the last batch
+    // of this segment's present use is overwritten.
     if (lastSign > at) {
       tornBytes += lastSign - at;
       overwrite(segment, at, Math.min(dirtyEnd, lastSign));
     } else if (at < dirtyEnd) {
-      // At least the place of the next batch header must be clean of a partial one.
+      // At least the position of the next batch header must be cleared of a partial header.
       overwrite(segment, at, Math.min(dirtyEnd, at + WalFormat.BATCH_HEADER_BYTES));
     }
   }
@@ -198,8 +198,7 @@ final class WalRecovery implements AutoCloseable {
   }
 
   /**
-   * All entries behind the compacted index must be there: segments before the first one may be
-   * lost.
+   * All entries after the compacted index must be there: segments before the first one may be lost.
    */
   private void checkComplete() throws WalDamagedException {
     if (usedSegments.isEmpty() || replay.isComplete()) {

@@ -2,7 +2,7 @@
 /**
  * The write-ahead log: the entries and votes that a member has promised to keep, on disk.
  *
- * <p>Nothing else in Cairn is synced before an answer. The package knows entries and hard state as
+ * <p>Nothing else in Cairn is synced before a response. The package knows entries and hard state as
  * the core defines them, and files through {@code io.cairn.spi.environment.Disk}; it must never
  * learn the meaning of a command, the leader, or the time.
  *
@@ -26,7 +26,7 @@
  *
  * <p>Numbers are little endian. A checksum is CRC-32C over the salt, the batch's offset and all
  * bytes of the batch up to the end of its frame: a frame is valid only at its own position and
- * behind the records that precede it. The chain of a batch is the last checksum of the batch before
+ * after the records that precede it. The chain of a batch is the last checksum of the batch before
  * it. The salt follows from identity and sequence, so the former content of a recycled file is
  * never valid.
  *
