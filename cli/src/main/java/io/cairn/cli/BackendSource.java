@@ -11,7 +11,7 @@ public interface BackendSource {
   /**
    * Creates the backend with that name.
    *
-   * @param pluginsDir the folder of drop-in jars; if empty, the server's default
+   * @param pluginsDir the directory of drop-in jars; if empty, the server's default
    * @throws ToolException if there is no such backend, with the available names, or if a drop-in is
    *     invalid
    */

@@ -20,8 +20,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * {@code cairnutl cert}: an authority, and certificates for members and clients. The authority is
- * kept, so the same command renews the certificates.
+ * {@code cairnutl cert}: creates a CA, and certificates for members and clients. The CA is kept, so
+ * the same command renews the certificates.
  */
 final class CertCommand implements Cairnutl.Command {
   private static final String DIR = "--dir";
@@ -32,15 +32,15 @@ final class CertCommand implements Cairnutl.Command {
   private static final int AUTHORITY_DAYS = 3650;
   private static final int DAYS_MAX = 36_500;
 
-  /** Names become names of files. */
+  /** Names are used as file names. */
   private static final String NAME = "[A-Za-z0-9_][A-Za-z0-9_.-]*";
 
-  /** With a letter in the last part, which tells it from an address. */
+  /** The last label must contain a letter, which distinguishes a host name from an address. */
   private static final String HOST_NAME = "(\\*\\.)?([\\w-]+\\.)*[\\w-]*[A-Za-z][\\w-]*";
 
   private static final String ADDRESS = "\\d+(\\.\\d+){3}|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*";
 
-  /** Gets a certificate; {@code hosts} are empty for clients. */
+  /** The subject of a certificate; {@code hosts} is empty for clients. */
   private record Owner(String name, List<String> hosts, Purpose purpose) {}
 
   static CommandSpec specification() {
@@ -162,7 +162,10 @@ final class CertCommand implements Cairnutl.Command {
     }
   }
 
-  /** Others would find no host of that name in the certificate, and refuse the connection. */
+  /**
+   * Rejects an invalid host. Peers would not find it in the certificate, and would refuse the
+   * connection.
+   */
   private static void checkHost(String host) throws ToolException {
     if (!host.matches(HOST_NAME) && !isAddress(host)) {
       throw new ToolException(

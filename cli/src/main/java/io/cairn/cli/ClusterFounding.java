@@ -42,15 +42,15 @@ public interface ClusterFounding {
   Founders decide(Origin origin) throws ToolException;
 
   /**
-   * Has the log of a new member lie in {@code folder}, as the server's option {@code --wal-dir}
+   * Places the log of a new member in {@code folder}, as the server's option {@code --wal-dir}
    * does. Called before {@link #beginLog}.
    *
-   * @throws ToolException if the folder cannot be used
+   * @throws ToolException if the directory cannot be used
    */
   void placeLog(Path dataDir, Disk disk, Path folder) throws ToolException;
 
   /**
-   * Creates the log of a member whose engine stands at {@code point}. Durable when this returns.
+   * Creates the log of a member whose engine is at {@code point}. Durable when this returns.
    *
    * @param disk the data directory
    * @throws ToolException if it cannot be written

@@ -9,7 +9,7 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl completion}: prints a script with which a shell completes commands. */
 final class CompletionCommand implements Cairnutl.Command {
-  /** The script is one of bash that loads zsh's support for such scripts where it needs that. */
+  /** The script is written for bash. Under zsh it loads zsh's support for bash completion. */
   private static final List<String> SHELLS = List.of("bash", "zsh");
 
   private CompletionCommand() {}

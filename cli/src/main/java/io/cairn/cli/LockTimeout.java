@@ -11,8 +11,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * How long a command waits for a member that has the data directory open, because it is stopping.
  *
- * @param nanos 0 for as long as it takes
- * @param err says why nothing happens
+ * @param nanos 0 to wait indefinitely
+ * @param err receives a message that the command is waiting
  */
 record LockTimeout(long nanos, PrintStream err) {
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -21,7 +21,7 @@ record LockTimeout(long nanos, PrintStream err) {
   /**
    * Locks {@code directory}.
    *
-   * @throws StorageException.InUse if another process has it until the timeout
+   * @throws StorageException.InUse if another process holds it until the timeout
    */
   DirectoryLock acquire(Path directory) {
     long begun = System.nanoTime();

@@ -68,7 +68,9 @@ final class MigrateCommand implements Cairnutl.Command {
     terminal.out().println(done);
   }
 
-  /** Answers to etcdutl's command, whose purpose is a directory of the wanted version. */
+  /**
+   * Handles etcdutl's form of the command, which asks for a directory of a given storage version.
+   */
   private static void keepVersion(ParseResult arguments, Terminal terminal) throws ToolException {
     String dataDir = arguments.matchedOptionValue(SharedOptions.DATA_DIR, "");
     String version = arguments.matchedOptionValue(TARGET_VERSION, "");

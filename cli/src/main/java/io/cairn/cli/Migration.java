@@ -13,8 +13,8 @@ import java.util.Optional;
 /**
  * Changes the backend of a stopped member's data directory.
  *
- * <p>The consensus log stays unchanged: it continues behind the engine's applied index, which is
- * the same in the new engine. {@link EngineExchange} lists the outcome of a crash at each step.
+ * <p>The consensus log stays unchanged: it continues after the engine's applied index, which is the
+ * same in the new engine. {@link EngineExchange} lists the outcome of a crash at each step.
  */
 final class Migration {
   private final Path dataDir;

@@ -13,8 +13,8 @@ final class ResultFormat {
    * A result, whose names differ between the formats.
    *
    * @param columns cells under their headers, for {@code simple} and {@code table}
-   * @param json numbers and texts
-   * @param fields numbers and texts
+   * @param json numbers and strings
+   * @param fields numbers and strings
    */
   record Result(
       SequencedMap<String, String> columns,

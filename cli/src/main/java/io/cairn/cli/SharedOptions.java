@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** What several commands have in common: options for a data directory, and reading options. */
+/** The data directory options that several commands share, and helpers for reading options. */
 final class SharedOptions {
   static final String DATA_DIR = "--data-dir";
   static final String PLUGINS_DIR = "--plugins-dir";
@@ -32,7 +32,7 @@ final class SharedOptions {
         .build();
   }
 
-  /** Refuses arguments without one of these options, in the words of etcd's tools. */
+  /** Refuses arguments without one of these options, with the message of etcd's tools. */
   static void require(ParseResult arguments, String... names) throws ToolException {
     String missing =
         List.of(names).stream()

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class SnapshotArguments {
   private SnapshotArguments() {}
 
-  /** The group of these commands, without any. */
+  /** The parent command of these commands, without subcommands. */
   static CommandSpec group() {
     CommandSpec group = CommandSpec.create();
     group.usageMessage().description("Verifies and restores backups.");

@@ -48,7 +48,7 @@ final class SnapshotRestore {
    * The arguments of a restore.
    *
    * @param file the backup
-   * @param walDir where the log is to lie, if not in the data directory
+   * @param walDir the log's directory, if it is not in the data directory
    * @param bump the number to add to the revision, 0 for none
    */
   record Request(
@@ -132,7 +132,7 @@ final class SnapshotRestore {
     return backend;
   }
 
-  /** A failed restore removes what is in the directories, so nothing may be there before. */
+  /** A failed restore empties the directories, so they must be empty beforehand. */
   private static void refuseContent(String option, Path directory) throws ToolException {
     if (!Files.exists(directory)) {
       return;
@@ -223,7 +223,7 @@ final class SnapshotRestore {
       try {
         return DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
       } catch (StorageException.Failed failure) {
-        // Empty folders would be in the way of the next attempt.
+        // Empty directories would block the next attempt.
         if (disk.list(MemberDirectory.MEMBER).isEmpty()) {
           disk.remove(MemberDirectory.MEMBER);
         }
@@ -257,7 +257,7 @@ final class SnapshotRestore {
       syncParent();
     }
 
-    /** Names the directory, since the log only says why it cannot be written. */
+    /** Adds the directory to the error, because the log reports only the cause. */
     private void beginLog(MemberIdentity identity, AppliedPoint point) throws ToolException {
       try {
         founding.beginLog(disk, identity, point, log);

@@ -17,7 +17,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The data directory of a member that does not run. */
+/** The data directory of a member that is not running. */
 final class StoppedMember {
   /** Where engines put their native libraries. */
   static final String NATIVES = "natives";
@@ -29,7 +29,7 @@ final class StoppedMember {
   private final MemberDirectory directory;
   private final LockTimeout timeout;
 
-  /** What a command does with the directory. */
+  /** A command's work on the directory. */
   @FunctionalInterface
   interface Work<R> {
     R run() throws IOException, ToolException;

@@ -16,7 +16,7 @@ public final class ToolException extends Exception {
 
   private final int exitCode;
 
-  /** Says why. */
+  /** Creates an exception with the general exit code. */
   public ToolException(String message) {
     this(message, GENERAL);
   }
@@ -26,7 +26,7 @@ public final class ToolException extends Exception {
     this.exitCode = exitCode;
   }
 
-  /** Has the message of its cause. */
+  /** Creates an exception with a cause, which supplies the text if {@code message} is null. */
   public ToolException(@Nullable String message, Throwable cause) {
     super(message == null ? cause.toString() : message, cause);
     this.exitCode = GENERAL;

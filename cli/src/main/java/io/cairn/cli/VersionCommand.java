@@ -23,7 +23,7 @@ final class VersionCommand implements Cairnutl.Command {
     terminal.out().println("etcdutl version: " + ApiVersion.SERVER);
     terminal.out().println("API version: " + api);
     String own = VersionCommand.class.getPackage().getImplementationVersion();
-    if (own != null) { // Only the packaged classes know it.
+    if (own != null) { // Only packaged classes have a version.
       terminal.out().println("Cairn version: " + own);
     }
   }
