@@ -16,7 +16,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory of the machine. Directories and files are created with access for the owner only. */
+/**
+ * A directory of the local file system. Directories and files are created with access for the owner
+ * only.
+ */
 @ThreadSafe
 public final class FileDisk implements Disk {
   private static final FileAttribute<?> DIRECTORY_MODE =
@@ -37,7 +40,10 @@ public final class FileDisk implements Disk {
     this.syncs = syncs;
   }
 
-  /** As above without X5: a power failure loses writes. For tests that do not need durability. */
+  /**
+   * Creates a disk that does not sync, and so does not keep X5: a power failure loses writes. It is
+   * for tests that do not need durability.
+   */
   public static FileDisk withoutSync(Path root) {
     return new FileDisk(root, false);
   }
@@ -153,8 +159,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      // Without metadata that readers do not need (fdatasync); a changed size is synced all the
-      // same.
+      // Skips metadata that readers do not need (fdatasync). A changed size is still synced.
       if (syncs) {
         channel.force(false);
       }

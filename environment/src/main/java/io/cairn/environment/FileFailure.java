@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/** Says in words why a file could not be used; the JDK's exceptions often name the file alone. */
+/** Describes why a file could not be used. The JDK's exceptions often give only the file name. */
 public final class FileFailure {
   private FileFailure() {}
 
@@ -38,7 +38,7 @@ public final class FileFailure {
     };
   }
 
-  /** A file that was to be made fails in this way too, if its folder is missing. */
+  /** Creating a file also fails in this way if its directory is missing. */
   private static String missing(Path file) {
     Path folder = file.toAbsolutePath().getParent();
     return folder == null || Files.isDirectory(folder)

@@ -6,7 +6,10 @@ import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Ends the process at once, without running any code that would rely on the inconsistent state. */
+/**
+ * Terminates the process at once, without running any code that would rely on the inconsistent
+ * state.
+ */
 @ThreadSafe
 public final class HaltingExit implements ProcessExit {
   /** The exit code of a process that ended because of an error. */

@@ -18,8 +18,8 @@ import java.util.Map;
 
 /**
  * Writes events as lines, in the two forms of etcd's logs: JSON objects with the keys {@code
- * level}, {@code ts}, {@code caller}, {@code msg} and then the event's fields, or the same
- * separated by tabs for people.
+ * level}, {@code ts}, {@code caller}, {@code msg} and then the event's fields, or the same values
+ * as tab-separated columns.
  *
  * <p>Each message is written at most a hundred times a second, and beyond that every hundredth
  * time, so that a repeated failure does not fill the disk.
@@ -102,7 +102,7 @@ public final class JsonEventLog implements AdjustableLog {
         output.write(line);
         output.flush();
       } catch (IOException e) {
-        // The failure cannot be logged; a log whose reader has closed must not end the member.
+        // The failure cannot be logged; a log whose reader has closed must not stop the member.
       }
     }
   }

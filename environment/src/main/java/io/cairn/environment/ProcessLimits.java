@@ -42,9 +42,9 @@ public final class ProcessLimits {
 
   /**
    * Checks that {@code count} threads can be started, by starting them. A native library that
-   * cannot start a thread ends the process without a message.
+   * cannot start a thread terminates the process without a message.
    *
-   * @throws IllegalStateException that says what to do, if the system does not allow them
+   * @throws IllegalStateException with advice, if the system does not allow that many threads
    */
   public static void requireThreads(int count) {
     requireThreads(count, Thread.ofPlatform().daemon().factory());

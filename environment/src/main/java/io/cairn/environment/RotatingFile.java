@@ -28,11 +28,11 @@ import java.util.concurrent.Executor;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A log file that is put aside when it has reached a size. Its backups have the names that etcd
- * gives them, {@code etcd-2026-01-31T23-59-59.999.log}, so that what collects them finds them.
+ * A log file that is rotated at a size limit. Its backups have the names that etcd gives them,
+ * {@code etcd-2026-01-31T23-59-59.999.log}, so that log collectors find them.
  *
- * <p>A line is never cut in two. A failure to put the file aside, such as a directory that has
- * become read-only, leaves it growing: what it says then matters more than its size.
+ * <p>A line is never split across files. If rotation fails, for example in a directory that has
+ * become read-only, the file keeps growing: its content matters more than its size.
  */
 @ThreadSafe
 public final class RotatingFile extends OutputStream {
@@ -45,9 +45,9 @@ public final class RotatingFile extends OutputStream {
   private static final String UNFINISHED = ".tmp";
 
   /**
-   * When a file is put aside, and what becomes of it.
+   * The rotation and retention policy.
    *
-   * @param bytesMax the size beyond which a new file begins
+   * @param bytesMax the size beyond which the file is rotated
    * @param daysMax how long backups are kept; 0 for ever
    * @param backupsMax how many are kept; 0 for all
    * @param localTime whether their names have the time of the machine's zone, not UTC
@@ -68,7 +68,7 @@ public final class RotatingFile extends OutputStream {
   private OutputStream output;
   private long bytes;
 
-  // Held while backups are tidied up, which happens beside writing.
+  // Held while old backups are cleaned up, which runs concurrently with writing.
   private final Object backups = new Object();
 
   /** Appends to {@code file}. */
@@ -81,10 +81,10 @@ public final class RotatingFile extends OutputStream {
   }
 
   /**
-   * Appends to {@code file}. Where that is a link, the file behind it is put aside, in its own
-   * folder; what is no file, such as {@code /dev/stdout}, is only written to.
+   * Appends to {@code file}. For a symbolic link, the target is rotated in its own directory. A
+   * special file, such as {@code /dev/stdout}, is never rotated.
    *
-   * @param background runs what takes long, such as compression
+   * @param background runs slow work, such as compression
    */
   RotatingFile(Path file, Policy policy, Clock clock, Executor background) throws IOException {
     this.output = append(file);
@@ -100,7 +100,7 @@ public final class RotatingFile extends OutputStream {
     this.bytes = Files.size(this.file);
   }
 
-  /** A new file is for its owner only, as etcd's: it has names of users and keys. */
+  /** As in etcd, only the owner can read a new file, because it contains user names and keys. */
   private static OutputStream append(Path file) throws IOException {
     if (Files.notExists(file) && !Files.isSymbolicLink(file)) {
       var _ = Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER));
@@ -126,13 +126,14 @@ public final class RotatingFile extends OutputStream {
     ZoneId zone = policy.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
     Path backup = file.resolveSibling(prefix + TIME.format(clock.instant().atZone(zone)) + suffix);
     if (Files.exists(backup)) {
-      return; // Two within a millisecond: the file may as well grow until the next line.
+      return; // This is the second rotation in one millisecond. The file can grow until the next
+      // line.
     }
     OutputStream next;
     try {
       next = putAside(backup);
     } catch (IOException e) {
-      bytes = 0; // To be tried again when as much has been written once more.
+      bytes = 0; // Retry after the same amount has been written again.
       return;
     }
     OutputStream former = output;
@@ -143,8 +144,8 @@ public final class RotatingFile extends OutputStream {
   }
 
   /**
-   * Begins a new file. If there is none to put aside, it was removed, or the last attempt has come
-   * only half-way: without a new one, what is written would go nowhere and take up space.
+   * Starts a new file. If the old one is missing, it was removed or the last rotation stopped
+   * halfway. A new file is still needed, or writes would be lost and would still take up space.
    */
   private OutputStream putAside(Path backup) throws IOException {
     if (Files.exists(file)) {
@@ -154,11 +155,11 @@ public final class RotatingFile extends OutputStream {
     return append(file);
   }
 
-  /** With the permissions that an operator may have given {@code model}. */
+  /** Creates a file with the permissions of {@code model}, which an operator may have changed. */
   private static void createLike(Path model, Path created) throws IOException {
     Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(model);
     var _ = Files.createFile(created, PosixFilePermissions.asFileAttribute(permissions));
-    var _ = Files.setPosixFilePermissions(created, permissions); // Whatever the umask is.
+    var _ = Files.setPosixFilePermissions(created, permissions); // Overrides the umask.
   }
 
   @Override
@@ -172,10 +173,10 @@ public final class RotatingFile extends OutputStream {
   }
 
   /**
-   * A file that was put aside.
+   * A rotated file.
    *
-   * @param path where it is
-   * @param at when that was
+   * @param path its path
+   * @param at the time of the rotation
    */
   private record Backup(Path path, Instant at) {}
 
@@ -197,14 +198,14 @@ public final class RotatingFile extends OutputStream {
             kept.add(backup.path());
           }
         }
-        // Last, since it needs space, which a full disk has only once the others are gone.
+        // Compress last, because on a full disk there is space only after the removals.
         for (Path backup : kept) {
           if (policy.compresses() && !backup.toString().endsWith(COMPRESSED)) {
             compress(backup);
           }
         }
       } catch (IOException e) {
-        // There is no log to tell this to but this one; the next rotation tries again.
+        // The only log to report this to is this one. The next rotation retries.
       }
     }
   }
@@ -226,7 +227,7 @@ public final class RotatingFile extends OutputStream {
             ZoneId zone = policy.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
             found.add(new Backup(path, LocalDateTime.parse(time, TIME).atZone(zone).toInstant()));
           } catch (DateTimeParseException e) {
-            // Another file, whose name begins in the same way.
+            // An unrelated file with the same prefix.
           }
         }
       }
@@ -235,7 +236,7 @@ public final class RotatingFile extends OutputStream {
     return found;
   }
 
-  /** Under another name until it is complete: a process may end in the middle. */
+  /** Compresses under a temporary name, because the process may exit halfway. */
   private static void compress(Path backup) throws IOException {
     Path unfinished = backup.resolveSibling(backup.getFileName() + UNFINISHED);
     Files.deleteIfExists(unfinished);
@@ -250,7 +251,7 @@ public final class RotatingFile extends OutputStream {
               backup.resolveSibling(backup.getFileName() + COMPRESSED),
               StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(unfinished); // What a full disk has left of it.
+      Files.deleteIfExists(unfinished); // Removes a partial file left by a full disk.
     }
     Files.delete(backup);
   }

@@ -14,13 +14,13 @@ import java.util.OptionalLong;
  * units of systemd do.
  *
  * @param totalBytes the smallest limit; 0 if the system does not report its memory
- * @param availableBytes what can be used before any limit is reached; cached files count as
- *     available, because the system drops them
+ * @param availableBytes the memory that can be used before any limit is reached; cached files count
+ *     as available, because the system drops them
  */
 public record SystemMemory(long totalBytes, long availableBytes) {
   private static final SystemMemory UNKNOWN = new SystemMemory(0, 0);
 
-  /** The files of a version of control groups. */
+  /** The file layout of one cgroup version. */
   private record Layout(String mount, List<String> limits, String usage, String statPrefix) {}
 
   private static final Layout VERSION_1 =
@@ -33,12 +33,12 @@ public record SystemMemory(long totalBytes, long availableBytes) {
   private static final Layout VERSION_2 =
       new Layout("sys/fs/cgroup", List.of("memory.max", "memory.high"), "memory.current", "");
 
-  /** Asks the system, which takes some small files to read. */
+  /** Queries the system, which reads a few small files. */
   public static SystemMemory read() {
     return read(Path.of("/"));
   }
 
-  /** As above, with {@code proc} and {@code sys} in the folder {@code root}. */
+  /** Reads {@code proc} and {@code sys} below the directory {@code root}. */
   static SystemMemory read(Path root) {
     List<String> machine = lines(root.resolve("proc/meminfo"));
     OptionalLong total = number(machine, "MemTotal:");
@@ -99,7 +99,7 @@ public record SystemMemory(long totalBytes, long availableBytes) {
     return Math.min(number.orElseThrow(), Long.MAX_VALUE >> 10) << 10;
   }
 
-  /** The number behind {@code label} in the first line that has one; "max" is none. */
+  /** The number after {@code label} in the first line that has one; "max" counts as absent. */
   private static OptionalLong number(List<String> lines, String label) {
     for (String line : lines) {
       if (line.startsWith(label)) {
@@ -119,7 +119,7 @@ public record SystemMemory(long totalBytes, long availableBytes) {
           ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList()
           : List.of();
     } catch (IOException e) {
-      return List.of(); // As for a file that this system does not have.
+      return List.of(); // Treated like a missing file.
     }
   }
 }

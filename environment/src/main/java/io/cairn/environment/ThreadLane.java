@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A lane on a thread of its own. The thread parks when the queue is empty, and is unparked only
+ * A lane on a dedicated thread. The thread parks when the queue is empty, and is unparked only
  * then: on a busy lane a task costs one queue node and no system call.
  */
 @ThreadSafe
@@ -60,13 +60,13 @@ final class ThreadLane implements Lane {
     thread.start();
   }
 
-  /** Ends the thread once the queue is empty. */
+  /** Stops the thread once the queue is empty. */
   void stop() {
     stopping = true;
     LockSupport.unpark(thread);
   }
 
-  /** Waits for the end, unless called on the lane itself. */
+  /** Waits for the thread to exit, unless called on the lane itself. */
   void awaitEnd() {
     if (Thread.currentThread().threadId() == thread.threadId()) {
       return;
@@ -77,7 +77,8 @@ final class ThreadLane implements Lane {
         ended.await();
         break;
       } catch (InterruptedException e) {
-        interrupted = true; // What the lane uses is released when this returns.
+        interrupted =
+            true; // Keep waiting: the lane's resources are released when this method returns.
       }
     }
     if (interrupted) {

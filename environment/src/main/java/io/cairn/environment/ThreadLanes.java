@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lanes on threads of their own, and one thread that submits delayed tasks to them.
+ * Lanes on dedicated threads, and one thread that submits delayed tasks to them.
  *
  * <p>Lane threads are never interrupted, because an interrupt would close the lane's open files for
  * all threads that use them.
@@ -26,7 +26,7 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   private final List<ThreadLane> lanes = new CopyOnWriteArrayList<>();
 
   /**
-   * Lanes whose failed tasks end the process.
+   * Creates lanes whose failed tasks terminate the process.
    *
    * @param exit called with every exception of a task
    */
@@ -36,7 +36,8 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1,
             task -> Thread.ofPlatform().name("cairn-timer").daemon().unstarted(task),
-            // What a lane delays while the timer is being shut down is dropped like the rest.
+            // Tasks that are scheduled while the timer shuts down are dropped, like all pending
+            // ones.
             new ThreadPoolExecutor.DiscardPolicy());
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -68,7 +69,7 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
     return lanes.stream().map(ThreadLane::stats).toList();
   }
 
-  /** Drops delayed tasks, lets every lane finish its queue, and ends the threads. */
+  /** Drops delayed tasks, lets every lane finish its queue, and stops the threads. */
   @Override
   public void close() {
     timer.shutdownNow();
