@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Opens engines on LMDB. The native library is loaded by the first open. */
 public final class LmdbBackend implements StorageBackend {
-  /** Its name in the configuration. */
+  /** The backend's name in the configuration. */
   public static final String NAME = "lmdb";
 
   private static final PluginDescriptor DESCRIPTOR =

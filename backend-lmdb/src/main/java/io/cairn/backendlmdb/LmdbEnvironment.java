@@ -131,8 +131,8 @@ final class LmdbEnvironment implements AutoCloseable {
 
   /**
    * LMDB creates its table of readers as a sparse file and writes to it through a memory map. On a
-   * full disk that ends the process with SIGBUS and no message. So the table is written here first,
-   * as zeros, which LMDB accepts as a new table. No other process has it open.
+   * full disk that kills the process with SIGBUS and no message. So the table is written here
+   * first, as zeros, which LMDB accepts as a new table. No other process has it open.
    */
   private static void makeReaders(Path directory) throws IOException {
     Files.write(directory.resolve(READERS), new byte[READERS_BYTES]);

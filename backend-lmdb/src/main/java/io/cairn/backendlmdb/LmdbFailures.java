@@ -45,7 +45,7 @@ final class LmdbFailures {
     return result == IO_ERROR && usableBytes < SCRAPS_BYTES ? NO_SPACE : result;
   }
 
-  /** The same for failures of the backend's own file operations. */
+  /** Translates a failure of the backend's own file operations. */
   static StorageException of(IOException e, String what, Path directory) {
     String message = "cannot " + what + " in '" + directory + "': " + e.getMessage();
     return usableBytes(directory) < SCRAPS_BYTES
@@ -57,7 +57,7 @@ final class LmdbFailures {
     try {
       return Files.getFileStore(directory).getUsableSpace();
     } catch (IOException e) {
-      return Long.MAX_VALUE; // what is wrong there is something else
+      return Long.MAX_VALUE; // The cause is not a full disk.
     }
   }
 

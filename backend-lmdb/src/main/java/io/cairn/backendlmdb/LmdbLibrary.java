@@ -93,7 +93,7 @@ final class LmdbLibrary {
     return NativeLibrary.unpacked(packed, nativeDirectory, "jffi", name);
   }
 
-  /** The library's file, which is there when this returns. */
+  /** Unpacks the library if necessary, and returns its path. */
   static Path unpacked(Path nativeDirectory) throws IOException {
     String name = name();
     URL packed = LmdbLibrary.class.getClassLoader().getResource(PACKED + name);
@@ -104,8 +104,8 @@ final class LmdbLibrary {
   }
 
   /**
-   * Whether musl is the C library of this process. Its loader alone does not tell: it can be
-   * installed beside another C library, to build programs for musl.
+   * Whether musl is the C library of this process. The presence of its loader is not enough: it can
+   * be installed alongside another C library, to build programs for musl.
    *
    * @param maps the files that the process has mapped
    */

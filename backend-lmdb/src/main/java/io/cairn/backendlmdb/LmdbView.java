@@ -18,15 +18,15 @@ import org.lmdbjava.TxnFlags;
 /**
  * A read transaction, which prevents the reuse of its state's pages.
  *
- * <p>Reading does not change a transaction, so any number of threads may; only the first use of a
- * table does, and that is part of opening a cursor.
+ * <p>Reads do not modify the transaction, so any number of threads may read. Only the first use of
+ * a table modifies it, which happens when a cursor is opened.
  */
 final class LmdbView implements StorageView {
   private final LmdbEngine engine;
   private final Txn<MemorySegment> txn;
   private final Pins pins = new Pins(this::free);
 
-  /** Held while a cursor is opened; taken alone. */
+  /** Held while a cursor is opened; no other lock is taken with it. */
   private final Object opening = new Object();
 
   /** Takes over a pin of the engine. */

@@ -4,8 +4,8 @@
  *
  * <p>A table is a named database of one environment. Every commit is a write transaction that is
  * synced before it returns, so every commit is a barrier. Pages that a state still needs are never
- * written again, and the file names its state in one page that is written last: what a crash leaves
- * is the state after some commit. The modes of LMDB that sync less (NOSYNC, NOMETASYNC, MAPASYNC,
+ * written again, and the file names its state in one page that is written last: a crash leaves the
+ * state after some commit. The modes of LMDB that sync less (NOSYNC, NOMETASYNC, MAPASYNC,
  * WRITEMAP) give that up and must never be used here.
  *
  * <p>The library is called through lmdbjava. {@link io.cairn.backendlmdb.SegmentProxy} presents

@@ -15,7 +15,7 @@ import java.util.List;
  * memory bound and native directory of the options are ignored.
  */
 public final class MemoryBackend implements StorageBackend {
-  /** Its name in the configuration. */
+  /** The backend's name in the configuration. */
   public static final String NAME = "memory";
 
   private static final PluginDescriptor DESCRIPTOR =

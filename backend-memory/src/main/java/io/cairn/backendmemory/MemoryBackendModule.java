@@ -10,7 +10,7 @@ import io.cairn.spi.storage.StorageBackend;
 /** Offers the heap backend to a distribution. */
 @Module
 public interface MemoryBackendModule {
-  /** Under its configuration name. */
+  /** Binds the backend under its configuration name. */
   @Binds
   @IntoMap
   @StringKey(MemoryBackend.NAME)

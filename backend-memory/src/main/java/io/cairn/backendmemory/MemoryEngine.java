@@ -73,8 +73,8 @@ final class MemoryEngine implements StorageEngine {
         editor = new TreeEditor(next[position]);
         editors[position] = editor;
       }
-      // Keys and values are copied: the caller's arrays are its own again when this returns, and a
-      // small slice would keep a large array alive.
+      // Keys and values are copied: the caller may reuse its arrays after this returns, and a small
+      // slice would keep a large array alive.
       switch (mutation) {
         case Mutation.Put put -> editor.put(Tree.copy(put.key()), Tree.copy(put.value()));
         case Mutation.Delete delete -> editor.delete(delete.key());
@@ -106,7 +106,7 @@ final class MemoryEngine implements StorageEngine {
 
   @Override
   public void reclaim() {
-    requireOpen(); // The garbage collector frees what no view reaches.
+    requireOpen(); // The garbage collector frees nodes that no view references.
   }
 
   @Override

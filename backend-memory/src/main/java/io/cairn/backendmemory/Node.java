@@ -12,7 +12,10 @@ import java.util.Arrays;
  */
 @SuppressWarnings("NullAway") // slots beyond size are null and never read
 abstract sealed class Node {
-  /** The most entries or children; wide enough that a path copy is short, small enough to copy. */
+  /**
+   * The maximum number of entries or children: large enough for short paths, small enough for cheap
+   * copies.
+   */
   static final int FANOUT = 64;
 
   /** The identity of an edit. */
@@ -48,7 +51,7 @@ abstract sealed class Node {
     return lowerBound(0, key);
   }
 
-  /** The same from an index on. */
+  /** The lower bound of {@code key}, searching from index {@code from}. */
   final int lowerBound(int from, Bytes key) {
     int low = Math.min(from, size);
     int high = size;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * the next version, which shares all unchanged nodes.
  *
  * @param root the highest node; a leaf without entries if the map is empty
- * @param bytes what the entries occupy, estimated
+ * @param bytes the estimated size of the entries
  */
 record Tree(Node root, long bytes) {
 
@@ -18,7 +18,7 @@ record Tree(Node root, long bytes) {
 
   static final Tree EMPTY = new Tree(new Node.Leaf(new Node.Edit()), 0);
 
-  /** A copy with an array of its own. */
+  /** A copy with its own array. */
   static Bytes copy(Bytes bytes) {
     return Bytes.of(bytes.toByteArray());
   }

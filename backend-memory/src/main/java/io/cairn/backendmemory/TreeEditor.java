@@ -35,7 +35,7 @@ final class TreeEditor {
   }
 
   void delete(Bytes key) {
-    // The least key above this one is the key with a zero byte behind it.
+    // The smallest key above this one is the key followed by a zero byte.
     byte[] next = new byte[key.length() + 1];
     key.copyTo(next, 0);
     deleteRange(key, Bytes.of(next));

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Opens engines on RocksDB. The native library is loaded by the first open. */
 public final class RocksDbBackend implements StorageBackend {
-  /** Its name in the configuration. */
+  /** The backend's name in the configuration. */
   public static final String NAME = "rocksdb";
 
   private static final PluginDescriptor DESCRIPTOR =

@@ -77,7 +77,7 @@ final class RocksDbCursor implements Cursor {
     }
     position = Position.AFTER;
     try {
-      iterator.status(); // an iterator ends at an error as it ends at the end
+      iterator.status(); // An error also invalidates the iterator.
     } catch (RocksDBException e) {
       throw RocksDbFailures.of(
           "walk over table '" + table.name() + "'", view.engine().directory(), e);

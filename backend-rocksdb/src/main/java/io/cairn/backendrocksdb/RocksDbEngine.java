@@ -33,7 +33,7 @@ import org.rocksdb.WriteBatch;
 
 /** A database with a column family per table. */
 final class RocksDbEngine implements StorageEngine {
-  /** Above every key, since keys have at most 255 bytes: the end of a range without end. */
+  /** Above every key, since keys have at most 255 bytes: the upper bound of an open-ended range. */
   private static final byte[] ABOVE_ALL_KEYS = new byte[StorageOptions.KEY_BYTES_MAX + 1];
 
   private static final String CLOSED = "the engine is closed";
@@ -41,7 +41,7 @@ final class RocksDbEngine implements StorageEngine {
   /** A batch that has grown beyond this is not kept for the next commit. */
   private static final long BATCH_KEPT_BYTES_MAX = 16 << 20;
 
-  /** What a merge leaves for commits and the consensus log. */
+  /** The disk space that a merge must leave free for commits and the consensus log. */
   private static final long MERGE_RESERVE_BYTES = 32 << 20;
 
   static {
@@ -118,7 +118,7 @@ final class RocksDbEngine implements StorageEngine {
     RocksDbSettings settings =
         new RocksDbSettings(options.memoryBytesMax(), options.openFilesMax());
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-    // RocksDB insists on a family of this name; it stays empty.
+    // RocksDB requires a column family of this name; it stays empty.
     Table unused = new Table("default", Table.KeyOrder.ANY);
     descriptors.add(
         new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.columnFamily(unused)));
@@ -228,10 +228,11 @@ final class RocksDbEngine implements StorageEngine {
   /**
    * Returns when the files and the manifest that names them are synced.
    *
-   * <p>RocksDB 11.8 may end a flush of several families too early if a flush that it began by
-   * itself is still under way: it then compares the number of one family's buffer with that of
-   * another family. So each family that still has a buffer to flush is flushed again by itself.
-   * That keeps the families consistent, because there is no commit between the two flushes.
+   * <p>RocksDB 11.8 may end a flush of several families too early if a flush that it started
+   * automatically is still in progress: it then compares the number of one family's buffer with
+   * that of another family. So each family that still has a buffer to flush is flushed again
+   * separately. That keeps the families consistent, because there is no commit between the two
+   * flushes.
    */
   private void flush() throws RocksDBException {
     database.flush(settings.flushes, allFamilies);
@@ -270,11 +271,11 @@ final class RocksDbEngine implements StorageEngine {
         long live = database.getAggregatedLongProperty("rocksdb.estimate-live-data-size");
         requireRoom(live, Files.getFileStore(directory).getUsableSpace(), directory);
         for (ColumnFamilyHandle family : allFamilies) {
-          requireUsable(); // may have been closed meanwhile
+          requireUsable(); // The engine may have been closed meanwhile.
           database.compactRange(family, null, null, settings.merges);
         }
       } catch (RocksDBException e) {
-        requireUsable(); // what close cancels has not failed
+        requireUsable(); // A merge cancelled by close is not a failure.
         throw RocksDbFailures.of("reclaim space", directory, e);
       } catch (IOException e) {
         throw new StorageException.Failed(

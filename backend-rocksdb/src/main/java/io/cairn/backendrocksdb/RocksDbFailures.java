@@ -52,7 +52,7 @@ final class RocksDbFailures {
 
   /** RocksDB has one code for all of these; only the text tells them apart. */
   private static StorageException ofIo(String message, RocksDBException e) {
-    // One file names another that is not there.
+    // A file refers to another that is missing.
     return message.contains("No such file or directory")
         ? damaged(message, e)
         : new StorageException.Failed(message, e);

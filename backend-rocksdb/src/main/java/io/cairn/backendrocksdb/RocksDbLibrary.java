@@ -49,7 +49,7 @@ final class RocksDbLibrary {
         || NativeLibrary.findInstalled(Environment.getJniLibraryFileName("rocksdb")).isPresent();
   }
 
-  /** The library's file, which is there when this returns. */
+  /** Unpacks the library if necessary, and returns its path. */
   static Path unpacked(Path nativeDirectory) throws IOException {
     String packedName = Environment.getJniLibraryFileName("rocksdb");
     URL packed = RocksDB.class.getClassLoader().getResource(packedName);

@@ -23,15 +23,15 @@ import org.rocksdb.RocksIterator;
  * damaged as absent, and it is hardly faster than single keys.
  */
 final class RocksDbLookup {
-  /** For fewer keys an iterator does not pay. */
+  /** An iterator is not worthwhile for fewer keys. */
   private static final int KEYS_TO_WALK_MIN = 4;
 
-  /** About the records of a block, and the steps that cost as much as jumping to a key. */
+  /** Roughly the records in a block, and the number of steps that cost as much as a seek. */
   private static final int STEPS_MAX = 24;
 
   private static final int JUMPS_IN_A_ROW_MAX = 3;
 
-  /** Twice as many with each attempt that fails, up to the maximum. */
+  /** The number of single lookups doubles with each failed attempt, up to the maximum. */
   private static final int FIRST_SINGLE_KEYS = 4;
 
   private static final int SINGLE_KEYS_MAX = 64;
@@ -41,7 +41,7 @@ final class RocksDbLookup {
   private final ReadOptions reads;
   private final Slices slices = new Slices();
 
-  /** The key at the iterator's position; its length is -1 behind the last one. */
+  /** The key at the iterator's position; its length is -1 past the last key. */
   private final byte[] keyThere = new byte[256];
 
   private int keyThereLength = -1;
@@ -111,11 +111,11 @@ final class RocksDbLookup {
       keyThereLength = iterator.key(keyThere, 0, keyThere.length);
     } else {
       keyThereLength = -1;
-      iterator.status(); // an iterator ends at an error as it ends at the end
+      iterator.status(); // An error also invalidates the iterator.
     }
   }
 
-  /** Compares {@code key} with the one that the iterator stands on, or with the end. */
+  /** Compares {@code key} with the iterator's current key, or with the end. */
   private int compareWithThere(Bytes key) {
     if (keyThereLength < 0) {
       return -1;

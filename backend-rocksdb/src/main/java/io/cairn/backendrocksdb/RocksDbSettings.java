@@ -23,11 +23,12 @@ import org.rocksdb.RateLimiter;
 import org.rocksdb.WriteOptions;
 
 /**
- * How RocksDB is set up. All of these are native objects that live as long as the database.
+ * The RocksDB configuration. All of these are native objects that live as long as the database.
  *
  * <p>{@code memoryBytesMax} is divided into quarters: one for the write buffer of the tables being
  * written, one for the one being flushed, one for the block cache; the last is reserve for
- * allocations that RocksDB does not bound. What the write buffers cannot use is the cache's.
+ * allocations that RocksDB does not bound. Memory that the write buffers cannot use goes to the
+ * cache.
  *
  * <p>With little memory the block cache takes only a third of its quarter, mostly for indexes. The
  * server caches the records that it has read, and a cache of a few more MiB would hold them twice.
@@ -72,7 +73,7 @@ final class RocksDbSettings implements AutoCloseable {
   private static final long LOG_BYTES_MAX = 1 << 20;
   private static final int LOGS_KEPT = 2;
 
-  /** RocksDB takes these off its bound, for files other than those of data. */
+  /** RocksDB subtracts this many from its open file limit, for files other than data files. */
   private static final int OTHER_FILES = 10;
 
   /**
@@ -107,7 +108,8 @@ final class RocksDbSettings implements AutoCloseable {
         new BlockBasedTableConfig()
             .setBlockCache(cache)
             .setBlockSize(BLOCK_BYTES)
-            // Indexes in the cache are bounded with it; in two levels, a part of one is enough.
+            // Cached indexes count toward the cache's limit. A two-level index can be cached in
+            // part.
             .setIndexType(IndexType.kTwoLevelIndexSearch)
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * growing, for as long as they are open.
  */
 final class Checkpoints implements AutoCloseable {
-  /** The part of the log that is not in the file yet at which the thread begins. */
+  /** The amount of uncheckpointed log at which the background thread starts a checkpoint. */
   private static final long EAGER_BYTES = 8 << 20;
 
   /** The length of the log at which the writer runs a checkpoint itself. */
@@ -40,7 +40,7 @@ final class Checkpoints implements AutoCloseable {
   /** The length of the log at which the writer runs the next one itself. Used by it only. */
   private long nextAttemptBytes = LOG_BYTES_MAX;
 
-  /** The failure that ended the thread, for the writer to throw. Written once by the thread. */
+  /** The failure that stopped the thread, for the writer to throw. Written once by the thread. */
   private volatile @Nullable StorageException failure;
 
   /** Set by close, read under {@link #running}. */
@@ -62,8 +62,9 @@ final class Checkpoints implements AutoCloseable {
   }
 
   /**
-   * Called by the writer after each commit, while there is no other. The size of a commit does not
-   * tell what it adds to the log: each deletion of a short record can change a page of its own.
+   * Called by the writer after each commit, while no other commit runs. The size of a commit does
+   * not show how much it adds to the log: each deletion of a short record can change a separate
+   * page.
    */
   void committed(Session writer) throws SQLException {
     // Whether it was blocked, the pages in the log, and those of them that are in the file.

@@ -14,15 +14,15 @@ import java.util.Map;
 /**
  * A connection that keeps its prepared statements.
  *
- * <p>A statement is borrowed by one user at a time. A text that contains a varying number must use
- * {@link #runOnce}: SQLite needs about 2 KiB for each statement that is kept. As thread-safe as
- * SQLite's connections.
+ * <p>A statement is borrowed by one user at a time. A SQL string that contains a varying number
+ * must use {@link #runOnce}: SQLite needs about 2 KiB for each statement that is kept. As
+ * thread-safe as SQLite's connections.
  */
 final class Session implements AutoCloseable {
-  /** The number of idle statements that are kept for one text. */
+  /** The number of idle statements that are kept for one SQL string. */
   private static final int KEPT_MAX = 4;
 
-  /** The number of texts; the engine has a few dozen. */
+  /** The maximum number of distinct SQL strings; the engine has a few dozen. */
   static final int TEXTS_MAX = 256;
 
   private final Connection connection;

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Opens engines on SQLite. The native library is loaded by the first open. */
 public final class SqliteBackend implements StorageBackend {
-  /** Its name in the configuration. */
+  /** The backend's name in the configuration. */
   public static final String NAME = "sqlite";
 
   private static final PluginDescriptor DESCRIPTOR =

@@ -10,7 +10,7 @@ import io.cairn.spi.storage.StorageBackend;
 /** Offers the SQLite backend to a distribution. */
 @Module
 public interface SqliteBackendModule {
-  /** Under its configuration name. */
+  /** Binds the backend under its configuration name. */
   @Binds
   @IntoMap
   @StringKey(SqliteBackend.NAME)

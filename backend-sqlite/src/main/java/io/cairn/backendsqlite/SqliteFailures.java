@@ -19,7 +19,7 @@ final class SqliteFailures {
   private static final int FORMAT = 24;
   private static final int NOT_A_DATABASE = 26;
 
-  /** The index of the log cannot grow, which takes no more than space. */
+  /** The log's index cannot grow, which can only be due to a lack of space. */
   private static final int INDEX_SIZE = IO_ERROR | 19 << 8;
 
   private SqliteFailures() {}
@@ -46,7 +46,7 @@ final class SqliteFailures {
     };
   }
 
-  /** The same for failures of the backend's own file operations. */
+  /** Translates a failure of the backend's own file operations. */
   static StorageException of(String what, Path directory, IOException e) {
     String message = "cannot " + what + " in '" + directory + "': " + e.getMessage();
     return message.contains("No space left on device") || message.contains("quota exceeded")

@@ -40,7 +40,7 @@ final class SqliteLibrary {
         throw new IOException("the driver found the library, but did not load it");
       }
       loaded = true;
-    } catch (Exception e) { // the driver declares no narrower one
+    } catch (Exception e) { // The driver declares no narrower exception.
       throw new StorageException.Failed(
           "cannot load SQLite's native library, unpacked in '"
               + nativeDirectory
@@ -50,7 +50,7 @@ final class SqliteLibrary {
     }
   }
 
-  /** The library's file, which is there when this returns. */
+  /** Unpacks the library if necessary, and returns its path. */
   static Path unpacked(Path nativeDirectory) throws IOException {
     String name = LibraryLoaderUtil.getNativeLibName();
     String packedName = LibraryLoaderUtil.getNativeLibResourcePath() + "/" + name;

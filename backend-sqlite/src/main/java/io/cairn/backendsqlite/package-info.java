@@ -4,9 +4,9 @@
  *
  * <p>A table is a SQL table of keys and values without row numbers. Commits go to SQLite's
  * write-ahead log and are not synced ({@code synchronous=NORMAL}); a barrier is one small commit
- * that is ({@code FULL}). Because the log is one sequence of frames with chained checksums,
+ * that is synced ({@code FULL}). Because the log is one sequence of frames with chained checksums,
  * everything before it is then durable too. A checkpoint copies the log into the file, on a
- * connection and a thread of its own, and syncs the log first. So a crash always leaves a prefix of
+ * dedicated connection and thread, and syncs the log first. So a crash always leaves a prefix of
  * the commits.
  *
  * <p>There is one connection for writing, one for checkpoints, and a pool for views, each of which
