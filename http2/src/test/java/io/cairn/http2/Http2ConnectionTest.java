@@ -118,7 +118,19 @@ final class Http2ConnectionTest {
     assertThat(client.channel().outboundMessages()).hasSize(1);
     assertThat(client.read())
         .hasSize(6)
-        .endsWith("HEADERS 3 :status=200", "DATA 3 30", "TRAILERS 3");
+        .endsWith("HEADERS 3 :status=200", "DATA 3 30", "TRAILERS 3 result=0");
+  }
+
+  @Test
+  void responseWithoutTrailersEndsWithAnEmptyFrameOfData() {
+    Request request = open(1);
+    client.send(end(1));
+
+    request.stream.writeHeaders(RecordingServer.OK);
+    request.stream.writeTrailers(HeaderBlock.of(List.of()));
+
+    assertThat(client.read()).containsExactly("HEADERS 1 :status=200", "DATA 1 0");
+    assertThat(request.events).containsExactly("last", "complete");
   }
 
   @Test
@@ -128,7 +140,7 @@ final class Http2ConnectionTest {
     request.stream.writeTrailers(RecordingServer.END);
     client.send(end(1), update(1, 1), Frame.of(Frames.RST_STREAM, 0, 1, 8), Frame.of(99, 0, 1));
 
-    assertThat(client.read()).containsExactly("TRAILERS 1", "RST_STREAM 1 NO_ERROR");
+    assertThat(client.read()).containsExactly("TRAILERS 1 result=0", "RST_STREAM 1 NO_ERROR");
     assertThat(request.events).containsExactly("complete");
   }
 
@@ -284,7 +296,7 @@ final class Http2ConnectionTest {
             "PING",
             "GOAWAY 1 NO_ERROR",
             "RST_STREAM 3 REFUSED_STREAM",
-            "TRAILERS 1");
+            "TRAILERS 1 result=0");
     assertClosesAfterLingering();
   }
 

@@ -11,7 +11,7 @@ import java.util.List;
 final class RecordingServer implements Endpoint.Server {
   static final Http2Options OPTIONS = new Http2Options(2000, 70_000, 5_000, 60_000, 20_000);
   static final HeaderBlock OK = HeaderBlock.of(List.of(new HeaderField(":status", "200")));
-  static final HeaderBlock END = HeaderBlock.of(List.of());
+  static final HeaderBlock END = HeaderBlock.of(List.of(new HeaderField("result", "0")));
 
   final List<Request> requests = new ArrayList<>();
   final List<Throwable> failures = new ArrayList<>();

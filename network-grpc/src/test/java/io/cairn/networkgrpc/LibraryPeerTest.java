@@ -108,6 +108,9 @@ final class LibraryPeerTest {
   private String serve(ServerCallHandler<byte[], byte[]> handler) throws IOException {
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            // On another thread, grpc-java skips the callbacks that are still queued when the
+            // connection ends, although their frames have arrived.
+            .directExecutor()
             .addService(
                 ServerServiceDefinition.builder("cairn.Peer")
                     .addMethod(HostilePeerTest.RawClient.METHOD, handler)

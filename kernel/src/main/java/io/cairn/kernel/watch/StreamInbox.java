@@ -226,7 +226,7 @@ final class StreamInbox {
   boolean remove(Watcher watcher) {
     synchronized (lock) {
       boolean wasFetching = watcher.fetching || watcher.fetched != null;
-      left -= watcher.fetching && !watcher.gone ? 1 : 0;
+      left -= watcher.fetching ? 1 : 0;
       watcher.gone = true;
       watcher.clearNoted();
       releaseIfUnused(watcher);
