@@ -34,6 +34,8 @@ final class EmbeddedClient implements AutoCloseable {
   private final DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter();
   private final DefaultHttp2FrameReader reader = new DefaultHttp2FrameReader();
 
+  private final LoopQueue queue = new LoopQueue(server.eventLoop());
+
   EmbeddedClient(Function<Channel, ChannelHandler> handler) {
     server.freezeTime();
     server.config().setAllocator(allocator);
@@ -94,6 +96,7 @@ final class EmbeddedClient implements AutoCloseable {
   }
 
   private void transmit(ChannelFuture written) {
+    queue.bind(); // The calling thread acts as the event loop.
     client.flush();
     assertThat(written.isSuccess()).isTrue();
     for (ByteBuf sent = client.readOutbound(); sent != null; sent = client.readOutbound()) {

@@ -170,7 +170,6 @@ final class GrpcConnectionTest {
   }
 
   private ChannelHandler connection(Channel channel) {
-    new LoopQueue(channel.eventLoop()).bind();
     CallEnvironment environment =
         new CallEnvironment(
             fixture.log(),

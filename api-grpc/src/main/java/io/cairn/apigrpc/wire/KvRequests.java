@@ -6,7 +6,6 @@ import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
-import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
@@ -53,11 +52,6 @@ public final class KvRequests {
     DeleteFields fields = new DeleteFields();
     fields.merge(new ProtoReader(message));
     return fields.request();
-  }
-
-  /** Reads a {@code TxnRequest} with the default limit of elements. */
-  public static TxnRequest txn(Bytes message) {
-    return txn(message, KvService.TXN_ELEMENTS_MAX);
   }
 
   /** Reads a {@code TxnRequest} of at most {@code elementsMax} comparisons and operations. */

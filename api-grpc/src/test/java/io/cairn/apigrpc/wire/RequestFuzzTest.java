@@ -59,7 +59,7 @@ final class RequestFuzzTest {
               message -> Wanted.delete((DeleteRangeRequest) message)),
           new Row(
               "TxnRequest",
-              KvRequests::txn,
+              message -> KvRequests.txn(message, Integer.MAX_VALUE),
               TxnRequest.getDefaultInstance(),
               message -> Wanted.txn((TxnRequest) message)),
           new Row(

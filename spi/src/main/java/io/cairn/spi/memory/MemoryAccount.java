@@ -20,26 +20,17 @@ public final class MemoryAccount implements AutoCloseable {
   /** An idle account keeps this reservation, which is enough for one small request. */
   public static final int SPARE_BYTES = 2048;
 
-  /** Ages are measured in ticks of 2^24 ns, about 17 ms. */
-  private static final int TICK_SHIFT = 24;
-
-  /** The age at which a byte has its full weight. */
-  private static final int FULL_WEIGHT_TICKS = 64;
-
   private final @Nullable ClientMemory memory;
   private final String client;
   private final long fixedBytes;
   private final Runnable evict;
 
   // Guarded by this, like the fields of the account's charges.
-  private long heldBytes;
+  private final AgedBytes held = new AgedBytes();
   private long reservedBytes = SPARE_BYTES;
 
-  /** The part of {@link #heldBytes} that stays charged after the account is closed. */
+  /** The part of {@link #held} that stays charged after the account is closed. */
   private long lastingBytes;
-
-  /** The sum of bytes times starting tick over all charges. It may overflow; differences do not. */
-  private long byteTicks;
 
   private long lastChargeNanos;
   private boolean isEvicted;
@@ -144,23 +135,23 @@ public final class MemoryAccount implements AutoCloseable {
   }
 
   private boolean admits(ClientMemory memory, long change) {
-    long missing = heldBytes + change - reservedBytes;
+    long missing = held.total() + change - reservedBytes;
     return missing <= 0
-        || memory.admits(missing, weight(memory.nanos()) + change / FULL_WEIGHT_TICKS);
+        || memory.admits(missing, weight(memory.nanos()) + change / AgedBytes.FULL_WEIGHT_TICKS);
   }
 
   /** Returns whether the reservation has changed. */
   private boolean apply(ClientMemory memory, MemoryCharge charge, long change) {
     if (charge.bytes == 0) {
       lastChargeNanos = memory.nanos();
-      charge.startTick = lastChargeNanos >> TICK_SHIFT;
+      charge.startNanos = lastChargeNanos;
     }
     charge.bytes += change;
-    heldBytes += change;
-    byteTicks += change * charge.startTick;
+    held.add(change, charge.startNanos);
     if (charge.isLasting) {
       lastingBytes += change;
     }
+    long heldBytes = held.total();
     long spare = reservedBytes - heldBytes;
     if (spare >= 0 && spare <= SPARE_BYTES + heldBytes / 8) {
       return false;
@@ -171,17 +162,13 @@ public final class MemoryAccount implements AutoCloseable {
     return true;
   }
 
-  /**
-   * The held bytes, weighted by their mean age. See {@link ClientMemory}. The cap applies to the
-   * sum, so one very old charge also gives newer charges their full weight.
-   */
+  /** The held bytes, each weighted by its age. See {@link ClientMemory}. */
   synchronized long weight(long nowNanos) {
-    long byteAges = ((nowNanos >> TICK_SHIFT) + 1) * heldBytes - byteTicks;
-    return Math.clamp(byteAges / FULL_WEIGHT_TICKS, 0, heldBytes);
+    return held.weight(nowNanos);
   }
 
   synchronized boolean isIdleSince(long nanos) {
-    return heldBytes == 0 && lastChargeNanos - nanos <= 0;
+    return held.total() == 0 && lastChargeNanos - nanos <= 0;
   }
 
   synchronized long reservedBytes() {

@@ -21,7 +21,7 @@ public final class MemoryCharge implements AutoCloseable {
 
   // Guarded by the account.
   long bytes;
-  long startTick;
+  long startNanos;
 
   MemoryCharge(MemoryAccount account, boolean isLasting) {
     this.account = account;

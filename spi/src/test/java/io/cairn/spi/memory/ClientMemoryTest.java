@@ -64,6 +64,24 @@ final class ClientMemoryTest {
   }
 
   @Test
+  void oldWatcherDoesNotMakeTheNewRequestsOfItsConnectionHeavy() {
+    MemoryAccount client = open("client");
+    client.newCharge().add(2 * KIB);
+    pass(TimeUnit.DAYS.toMillis(30));
+    MemoryCharge requests = client.newCharge();
+
+    requests.add(MIB);
+
+    assertThat(client.isHeavy()).isFalse();
+    pass(1000);
+    assertThat(client.isHeavy()).isTrue();
+    pass(5000);
+    assertThat(client.weight(nanos)).isEqualTo(MIB + 2 * KIB);
+    requests.close();
+    assertThat(client.weight(nanos)).isEqualTo(2 * KIB);
+  }
+
+  @Test
   void evictedConnectionCountsUntilItIsClosed() {
     MemoryAccount account = open("large");
     MemoryCharge charge = account.newCharge();

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.memory;
+
+/**
+ * A sum of bytes that knows how long they have been held, in constant time and space.
+ *
+ * <p>Time is divided into periods of {@link #FULL_WEIGHT_TICKS}. Only the bytes of the current and
+ * the previous period keep their ages, because all older ones have their full weight. Not
+ * thread-safe.
+ */
+final class AgedBytes {
+  /** The age at which a byte has its full weight. */
+  static final int FULL_WEIGHT_TICKS = 64;
+
+  /** A tick has 2^24 ns, about 17 ms. */
+  private static final int TICK_SHIFT = 24;
+
+  private long total;
+  private long period = Long.MIN_VALUE / 2;
+  private Period current = new Period();
+  private Period previous = new Period();
+
+  private static final class Period {
+    long bytes;
+
+    /**
+     * The sum of bytes times their first tick. It may overflow, but the ages derived from it do
+     * not.
+     */
+    long byteTicks;
+
+    long weight(long tick) {
+      return Math.clamp(((tick + 1) * bytes - byteTicks) / FULL_WEIGHT_TICKS, 0, bytes);
+    }
+  }
+
+  long total() {
+    return total;
+  }
+
+  /**
+   * Adds {@code change} bytes, or removes them if it is negative, that date from {@code
+   * sinceNanos}.
+   */
+  void add(long change, long sinceNanos) {
+    long tick = sinceNanos >> TICK_SHIFT;
+    long age = advanceTo(tick);
+    total += change;
+    if (age <= 1) {
+      Period own = age == 0 ? current : previous;
+      own.bytes += change;
+      own.byteTicks += change * tick;
+    }
+  }
+
+  /** The sum in which each byte counts from 1/64, when it is new, to 1. */
+  long weight(long nowNanos) {
+    long tick = nowNanos >> TICK_SHIFT;
+    var _ = advanceTo(tick);
+    return total - current.bytes - previous.bytes + current.weight(tick) + previous.weight(tick);
+  }
+
+  /** Returns by how many periods {@code tick} precedes the current one. */
+  private long advanceTo(long tick) {
+    long own = Math.floorDiv(tick, FULL_WEIGHT_TICKS);
+    if (own > period) {
+      previous = own == period + 1 ? current : new Period();
+      current = new Period();
+      period = own;
+    }
+    return period - own;
+  }
+}
