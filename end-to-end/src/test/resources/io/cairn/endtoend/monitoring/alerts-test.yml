@@ -23,6 +23,25 @@ tests:
               summary: 'm1 knows no leader: writes fail'
               action: Look whether a majority of the members runs and can reach each other.
 
+  - interval: 1m
+    input_series:
+      - series: 'cairn_client_memory_refusals_total{instance="m1"}'
+        values: '0x9 7x20'
+      - series: 'cairn_client_memory_evictions_total{instance="m1"}'
+        values: '0x30'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CairnClientMemoryExhausted
+      - eval_time: 11m
+        alertname: CairnClientMemoryExhausted
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: warning
+            exp_annotations:
+              summary: m1 refuses requests or closes connections because its clients hold too much memory
+              action: The log names the client. Check it for leaked watchers or calls, or raise --memory-budget.
+
   # Half of the syncs take longer than half a second.
   - interval: 1m
     input_series:
