@@ -164,6 +164,8 @@ final class FuzzIT {
                 "--custom_hook_includes=" + instrumented,
                 "--instrumentation_excludes=" + UNINSTRUMENTED,
                 "--custom_hook_excludes=" + UNINSTRUMENTED,
+                // The heap is limited. Linux reports the parent's peak as that of a new process.
+                "-rss_limit_mb=0",
                 "-max_len=4096",
                 "-timeout=120",
                 "-reload=0",
