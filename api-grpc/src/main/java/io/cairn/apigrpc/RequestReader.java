@@ -38,7 +38,7 @@ final class RequestReader {
   private final EventLoopCall call;
   private final boolean isGzip;
   private final MessageBuffer held;
-  private final MemoryCharge charge;
+  private @Nullable MemoryCharge charge;
   private int wanted;
   private boolean hasEnded;
   private boolean isClosed;
@@ -58,7 +58,6 @@ final class RequestReader {
     this.call = call;
     this.isGzip = isGzip;
     this.held = new MessageBuffer(stream.allocator());
-    this.charge = call.memory().newCharge();
     this.wanted = wanted;
   }
 
@@ -90,9 +89,19 @@ final class RequestReader {
   void close() {
     isClosed = true;
     held.clear();
-    charge.close();
+    charge(0);
     leavePlace();
     stopChecking();
+  }
+
+  /** Most requests arrive in one frame and are never held, so they need no charge. */
+  private void charge(int bytes) {
+    if (charge == null && bytes > 0) {
+      charge = call.memory().newCharge();
+    }
+    if (charge != null) {
+      EventLoopCall.require(charge, bytes);
+    }
   }
 
   private void deliverSoon() {
@@ -117,7 +126,7 @@ final class RequestReader {
         leavePlace();
       }
       boolean isAdmitted = place != null && !held.isEmpty() && place.isTaken();
-      EventLoopCall.require(charge, isAdmitted ? 0 : held.capacity());
+      charge(isAdmitted ? 0 : held.capacity());
     } catch (RuntimeException | Error e) {
       call.fail(e);
     }

@@ -33,6 +33,9 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** The memory for the futures and queue entries of a request in the store. */
   private static final int PENDING_BYTES = 512;
 
+  /** A request of this size is charged only if the store does not respond at once. */
+  private static final int COVERED_BYTES = 256;
+
   /** A waiting contender keeps its name and value in its request, its keys and its ranges. */
   private static final int WAITING_COPIES = 4;
 
@@ -41,7 +44,10 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** Whether the response may take any time, as that of a lock does. */
   private final boolean isWaiting;
 
-  private final MemoryCharge charge = memory().newLastingCharge();
+  /** Null while the charge of the stream covers the request. */
+  private @Nullable MemoryCharge charge;
+
+  private long requestBytes;
 
   private @Nullable Q request;
 
@@ -85,6 +91,12 @@ final class UnaryCall<Q, R> extends EventLoopCall
     return true;
   }
 
+  private void closeCharge() {
+    if (charge != null) {
+      charge.close();
+    }
+  }
+
   private void giveBackPlace() {
     RequestMemoryLimiter.Place mine = place;
     if (mine != null) {
@@ -100,11 +112,13 @@ final class UnaryCall<Q, R> extends EventLoopCall
     }
     Q decoded = method.decoder().decode(message);
     long messageBytes = place != null ? 0 : message.length();
-    require(
-        charge,
-        PENDING_BYTES
-            + (isWaiting ? WAITING_COPIES * messageBytes : messageBytes)
-            + (decoded instanceof TxnRequest txn ? KvRequests.decodedBytes(txn) : 0));
+    requestBytes =
+        (isWaiting ? WAITING_COPIES * messageBytes : messageBytes)
+            + (decoded instanceof TxnRequest txn ? KvRequests.decodedBytes(txn) : 0);
+    if (requestBytes > COVERED_BYTES) {
+      charge = memory().newLastingCharge();
+      require(charge, PENDING_BYTES + requestBytes);
+    }
     request = decoded;
   }
 
@@ -131,6 +145,10 @@ final class UnaryCall<Q, R> extends EventLoopCall
       proceed();
     } else {
       asked = true;
+      if (charge == null) {
+        charge = memory().newLastingCharge();
+        charge.add(PENDING_BYTES + requestBytes);
+      }
       var _ = answer.whenComplete(this);
     }
   }
@@ -146,7 +164,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   void takeDelivery() {
-    charge.close();
+    closeCharge();
     if (isClosed() && result instanceof LongRangeResult unwanted) {
       unwanted.close();
     }
@@ -235,7 +253,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
       parts.release();
     }
     if (!asked) {
-      charge.close();
+      closeCharge();
       giveBackPlace();
     }
   }

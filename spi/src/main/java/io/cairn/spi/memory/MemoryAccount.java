@@ -20,6 +20,8 @@ public final class MemoryAccount implements AutoCloseable {
   /** An idle account keeps this reservation, which is enough for one small request. */
   public static final int SPARE_BYTES = 2048;
 
+  private static final int HEADROOM_BYTES_MAX = 32 << 10;
+
   private final @Nullable ClientMemory memory;
   private final String client;
   private final long fixedBytes;
@@ -33,8 +35,10 @@ public final class MemoryAccount implements AutoCloseable {
   private long lastingBytes;
 
   private long lastChargeNanos;
-  private boolean isEvicted;
   private boolean isClosed;
+
+  /** Written under the lock, and read without it before each write to the connection. */
+  private volatile boolean isEvicted;
 
   MemoryAccount(@Nullable ClientMemory memory, String client, long fixedBytes, Runnable evict) {
     this.memory = memory;
@@ -59,12 +63,7 @@ public final class MemoryAccount implements AutoCloseable {
 
   /** Whether the connection is about to be closed for its memory, and should not allocate more. */
   public boolean isEvicted() {
-    if (memory == null) {
-      return false;
-    }
-    synchronized (this) {
-      return isEvicted;
-    }
+    return isEvicted;
   }
 
   /** Whether the connection is heavy, as {@link ClientMemory} defines it. */
@@ -153,10 +152,12 @@ public final class MemoryAccount implements AutoCloseable {
     }
     long heldBytes = held.total();
     long spare = reservedBytes - heldBytes;
-    if (spare >= 0 && spare <= SPARE_BYTES + heldBytes / 8) {
+    // The band is wide, so that a batch of calls changes the shared counter only a few times.
+    long headroom = heldBytes == 0 ? 0 : Math.min(SPARE_BYTES + heldBytes / 8, HEADROOM_BYTES_MAX);
+    if (spare >= 0 && spare <= SPARE_BYTES + 2 * headroom) {
       return false;
     }
-    long wanted = heldBytes + SPARE_BYTES + heldBytes / 16;
+    long wanted = heldBytes + SPARE_BYTES + (spare < 0 ? headroom / 2 : 0);
     memory.reserve(wanted - reservedBytes, isEvicted);
     reservedBytes = wanted;
     return true;
