@@ -106,7 +106,7 @@ final class FloodIT {
     List<RawConnections> sockets = new ArrayList<>();
     List<Callable<Boolean>> senders = new ArrayList<>();
     for (Flood flood : floods) {
-      RawConnections own = new RawConnections(server.port());
+      RawConnections own = new RawConnections(server.port(), floods.size() == 1 ? 3_000 : 1_400);
       sockets.add(own);
       senders.add(() -> {
         flood.send(own, SCALE);

@@ -17,9 +17,6 @@ import java.util.stream.Stream;
 
 /** Sockets that send prepared bytes as fast as the server takes them, and then stay open. */
 final class RawConnections implements AutoCloseable {
-  /** Beyond this number the oldest socket is closed, so that the test has file descriptors left. */
-  private static final int OPEN_MAX = 3_000;
-
   /** The most sockets that connect or send at a time. */
   private static final int SENDING_MAX = 256;
 
@@ -27,6 +24,7 @@ final class RawConnections implements AutoCloseable {
   private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final InetSocketAddress server;
+  private final int openMax;
   private final ArrayDeque<SocketChannel> open = new ArrayDeque<>();
   private final ByteBuffer discarded = ByteBuffer.allocateDirect(1 << 16);
 
@@ -39,7 +37,9 @@ final class RawConnections implements AutoCloseable {
     }
   }
 
-  RawConnections(int port) {
+  /** Beyond {@code openMax} sockets the oldest is closed, to save file descriptors. */
+  RawConnections(int port, int openMax) {
+    this.openMax = openMax;
     this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
@@ -68,7 +68,7 @@ final class RawConnections implements AutoCloseable {
   }
 
   private void connect(Selector selector, Script script) throws IOException {
-    if (open.size() == OPEN_MAX) {
+    if (open.size() == openMax) {
       open.remove().close();
     }
     SocketChannel socket = SocketChannel.open();
