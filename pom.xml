@@ -22,33 +22,34 @@
 
   <!-- What others build on comes first; tidy looks at everything and is therefore last. -->
   <modules>
-    <module>bom</module>
+    <module>support/bom</module>
     <module>spi</module>
-    <module>virtual-time</module>
+    <module>testing/virtual-time</module>
     <module>conformance-tests</module>
     <module>auth-rbac</module>
     <module>backend-lmdb</module>
     <module>backend-memory</module>
     <module>backend-rocksdb</module>
     <module>backend-sqlite</module>
-    <module>environment</module>
+    <module>support/environment</module>
     <module>kernel</module>
     <module>consensus-raft</module>
     <module>simulator</module>
-    <module>grpc-tls</module>
-    <module>http2</module>
-    <module>network-grpc</module>
-    <module>api-protos</module>
+    <module>support/grpc-tls</module>
+    <module>support/http2</module>
+    <module>support/network-grpc</module>
+    <module>support/api-protos</module>
     <module>api-grpc</module>
     <module>api-http</module>
     <module>tls</module>
-    <module>cli</module>
+    <module>support/cli</module>
+    <module>server</module>
     <module>distribution</module>
-    <module>junit</module>
-    <module>end-to-end</module>
+    <module>testing/junit</module>
+    <module>testing/end-to-end</module>
     <module>examples</module>
     <module>benchmarks</module>
-    <module>tidy</module>
+    <module>testing/tidy</module>
   </modules>
 
   <properties>
@@ -277,6 +278,11 @@
         <groupId>io.cairn</groupId>
         <artifactId>cairn-network-grpc</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-server</artifactId>
+        <version>${revision}</version>
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>

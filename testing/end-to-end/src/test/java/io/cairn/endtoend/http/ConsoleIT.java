@@ -1,0 +1,546 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.cairn.endtoend.Eventually;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.PutRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console, used in a browser. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ConsoleIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Pattern WRITES =
+      Pattern.compile("Writes\\s+[\\d.]+ a second, [\\d.]+ ms on average, 99 % within \\d+ ms");
+
+  private static final String HELD = "return window.isHeld === true";
+
+  private HttpServer server;
+  private Browser browser;
+  private String console;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    server =
+        HttpServer.start(folder, "--listen-peer-urls=https://127.0.0.1:0", "--peer-auto-tls=true");
+    browser = Browser.start(folder).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    console = server.request("/console/").build().uri().toString();
+  }
+
+  /** Tests change things in the page, which a new address behind the # would leave as they are. */
+  @BeforeEach
+  void leavePage() throws Exception {
+    browser.open("about:blank");
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    browser.close();
+    server.close();
+  }
+
+  @Test
+  void keyIsCreatedEditedComparedAndDeleted() throws Exception {
+    browser.open(console + "#keys");
+    browser.click("button", "New key");
+    browser.type("key", "app/config/web");
+    browser.type("value", "port = 80");
+    browser.click("button", "Save");
+    browser.awaitText("Saved app/config/web.");
+    assertThat(server.get("/kv/app/config/web").body()).isEqualTo("port = 80");
+
+    browser.click("button", "Edit");
+    browser.type("value", "port = 443");
+    browser.click("button", "Save");
+    browser.awaitText("version 2");
+    browser.click("button", "History");
+    browser.awaitText("This was the first version.");
+    assertThat(browser.run("return document.querySelector('del').textContent").getAsString())
+        .isEqualTo("port = 80");
+    assertThat(browser.run("return document.querySelector('ins').textContent").getAsString())
+        .isEqualTo("port = 443");
+
+    browser.click("button", "Delete");
+    browser.click("button[@value='yes']", "Delete");
+    browser.awaitText("There is no such key any more.");
+    assertThat(server.get("/kv/app/config/web").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void changeOfAnotherClientIsNotOverwritten() throws Exception {
+    var _ = server.put("/kv/shared", "mine");
+    browser.open(console + "#keys/shared");
+    browser.click("button", "Edit");
+    browser.type("value", "edited");
+    var _ = server.put("/kv/shared", "theirs");
+
+    browser.click("button", "Save");
+
+    browser.awaitText("was changed meanwhile; nothing was saved");
+    browser.awaitText("theirs");
+    assertThat(browser.text()).contains("Your text, which was not saved", "edited");
+    assertThat(server.get("/kv/shared").body()).isEqualTo("theirs");
+  }
+
+  @Test
+  void textIsKeptUntilItCanBeSaved() throws Exception {
+    browser.open(console + "#keys");
+    browser.click("button", "New key");
+    browser.type("value", "long in the making");
+    browser.type("key", "kept");
+    var _ =
+        browser.run(
+            "const real = window.fetch; window.fetch = () => { window.fetch = real;"
+                + " return Promise.reject(new TypeError('down')); };");
+
+    browser.press(Browser.ENTER);
+    browser.awaitText("Not saved: The member does not answer.");
+    browser.click("button", "Save");
+
+    browser.awaitText("Saved kept.");
+    assertThat(server.get("/kv/kept").body()).isEqualTo("long in the making");
+  }
+
+  @Test
+  void textIsNotLostByMistake() throws Exception {
+    var _ = server.put("/kv/taken", "theirs");
+    browser.open(console + "#cluster");
+    browser.click("a", "Keys");
+    browser.click("button", "New key");
+    browser.type("key", "taken");
+    browser.type("value", "long in the making");
+
+    browser.press(Browser.ESCAPE);
+    browser.awaitText("Your text has not been saved.");
+    var _ = browser.run("history.back()");
+    browser.click("button", "Save");
+    browser.awaitText("Not saved: the key taken exists already.");
+    browser.type("key", "free");
+    browser.click("button", "Save");
+
+    browser.awaitText("Saved free.");
+    browser.awaitText("1, all answer"); // The page to which the reader went back.
+    assertThat(server.get("/kv/free").body()).isEqualTo("long in the making");
+    assertThat(server.get("/kv/taken").body()).isEqualTo("theirs");
+  }
+
+  /** A value is no key: a backslash stands for itself, and a line end is a part of it. */
+  @Test
+  void transactionStoresValuesAsTheyAreTyped() throws Exception {
+    browser.open(console + "#transaction");
+    var _ =
+        browser.run(
+            """
+            const [key, kind, value] = document.querySelector('form .line').children;
+            key.value = 'typed';
+            kind.value = 'store the value';
+            kind.dispatchEvent(new Event('change'));
+            value.value = '{"path": "C:\\\\x41"}\\n';
+            """);
+    browser.click("a", "Keys");
+    browser.click("a", "Transaction");
+
+    browser.click("button", "Run");
+
+    browser.awaitText("stored");
+    assertThat(server.get("/kv/typed").body()).isEqualTo("{\"path\": \"C:\\x41\"}\n");
+  }
+
+  /** Only what the reader changes, in a key that has a line end itself. */
+  @Test
+  void editChangesNothingElse() throws Exception {
+    String value = "\ufeffone\r\ntwo\nthree\rfour\n";
+    put(server, Bytes.utf8("odd/line\nend"), Bytes.utf8(value));
+    browser.open(console + "#keys/odd%2F");
+    browser.click("button", "line\\x0aend");
+    browser.click("button", "Edit");
+    var _ =
+        browser.run(
+            "const text = document.querySelector('[name=value]');"
+                + "text.value = text.value.replace('three', '3\\n3');");
+
+    browser.click("button", "Save");
+
+    browser.awaitText("version 2");
+    assertThat(server.get("/kv/odd/line%0Aend").body())
+        .isEqualTo(value.replace("three\r", "3\r\n3\r\n"));
+  }
+
+  private static void put(HttpServer server, Bytes key, Bytes value) {
+    var put = PutRequest.of(key, value);
+    var _ = server.store().kv().put(Caller.LOCAL, put).toCompletableFuture().join();
+  }
+
+  @Test
+  void longKeysAndTextsAreShown() throws Exception {
+    String key = "k".repeat(30_000);
+    put(server, Bytes.utf8("long/" + key), Bytes.utf8("of a long key"));
+    put(server, Bytes.utf8("long/text"), Bytes.utf8("\u6f22".repeat(80_000)));
+
+    browser.open(console + "#keys/long%2F");
+    browser.click("button", key);
+    browser.awaitText("of a long key");
+    browser.click("button", "text");
+
+    browser.awaitText("These are the first");
+    assertThat(browser.run("return document.querySelector('pre').textContent").getAsString())
+        .matches("\u6f22+");
+  }
+
+  /** The answer for the first key comes after that for the second one. */
+  @Test
+  void lateAnswerDoesNotReplaceAnotherKey() throws Exception {
+    var _ = server.put("/kv/late/first", "slow");
+    var _ = server.put("/kv/late/second", "quick");
+    browser.open(console + "#keys/late%2F");
+    browser.awaitText("second");
+    var _ =
+        browser.run(
+            """
+            const real = window.fetch;
+            const held = new Promise((resolve) => { window.release = resolve; });
+            window.fetch = async (url, options) => {
+              const answer = await real(url, options);
+              if (url.startsWith('/kv/') && !window.isHeld) {
+                window.isHeld = true;
+                await held;
+              }
+              return answer;
+            };
+            """);
+
+    browser.click("button", "first");
+    Eventually.holds("the first answer is held", PATIENCE, () -> browser.run(HELD).getAsBoolean());
+    browser.click("button", "second");
+    browser.awaitText("quick");
+    var _ = browser.runWaiting("release(); await new Promise((done) => setTimeout(done, 100));");
+
+    assertThat(browser.text()).contains("quick").doesNotContain("slow");
+  }
+
+  @Test
+  void newSearchCanBeStoppedToo() throws Exception {
+    browser.open(console + "#keys");
+    var _ =
+        browser.run(
+            "window.fetch = (_, {signal}) => new Promise((_, reject) =>"
+                + " signal.addEventListener('abort', () => reject(signal.reason)));");
+
+    for (String wanted : new String[] {"one", "two"}) {
+      browser.type("wanted", wanted);
+      browser.click("button", "Search here");
+    }
+
+    assertThat(browser.runWaiting("await 0; return document.body.innerText").getAsString())
+        .contains("Stop");
+  }
+
+  @Test
+  void moreLeasesThanAreReadAreCounted() throws Exception {
+    browser.open(console + "#keys");
+    var _ =
+        browser.run(
+            """
+            const real = window.fetch;
+            const leases = Array.from({length: 100000}, (_, at) => ({ID: String(7587848943239472000n + BigInt(at))}));
+            window.fetch = (url, options) => url.endsWith('/lease/leases')
+              ? Promise.resolve(new Response(JSON.stringify({leases}))) : real(url, options);
+            location.hash = 'leases';
+            """);
+
+    browser.awaitText("more than ");
+    browser.awaitText("694d"); // Their ids in hexadecimal begin so.
+  }
+
+  /** Tokens that a member has made by itself end with it; the others still know the login. */
+  @Test
+  void loginEndsWithTheMemberOfThePageOnly() throws Exception {
+    browser.open(console);
+
+    String users =
+        browser
+            .runWaiting(
+                """
+                const {call, user} = await import('/console/api.js');
+                const real = window.fetch;
+                window.fetch = async () => new Response(
+                  JSON.stringify({message: 'etcdserver: invalid auth token'}), {status: 401});
+                sessionStorage.setItem('cairn-user', 'ann');
+                await call('maintenance/status', {}, {member: 'http://other'}).catch(() => {});
+                const afterOther = user();
+                await call('maintenance/status').catch(() => {});
+                window.fetch = real;
+                return afterOther + ', ' + user();
+                """)
+            .getAsString();
+
+    assertThat(users).isEqualTo("ann, null");
+  }
+
+  @Test
+  void keysAndValuesStayText() throws Exception {
+    String markup = "<img src=x onerror=document.title='run'>";
+    var _ = server.put("/kv/markup/%3Cb%3Ebold%3C%2Fb%3E", markup);
+    browser.open(console + "#keys/markup%2F");
+    browser.click("button", "<b>bold</");
+    browser.click("button", "b>");
+
+    browser.awaitText(markup);
+
+    assertThat(browser.run("return document.querySelectorAll('b, img').length").getAsInt())
+        .isZero();
+    assertThat(browser.run("return document.title").getAsString()).isEqualTo("Keys – Cairn");
+  }
+
+  @Test
+  void foldersOfManyKeysCostLittle() throws Exception {
+    for (int folder = 0; folder < 3; folder++) {
+      for (int key = 0; key < 250; key++) {
+        var _ = server.put("/kv/many/f" + folder + "/" + key, "v");
+      }
+    }
+    browser.open(console + "#leases");
+    var _ = browser.run("performance.clearResourceTimings()");
+    browser.open(console + "#keys/many%2F");
+    browser.awaitText("f2/");
+
+    long requests =
+        browser
+            .run(
+                "return performance.getEntriesByType('resource').filter(e =>"
+                    + " e.name.endsWith('/range')).length")
+            .getAsLong();
+    assertThat(requests).isLessThanOrEqualTo(4);
+  }
+
+  /** The picture in the manual: {@code -Dcairn.screenshots=../../docs/images} makes it anew. */
+  @Test
+  void valueIsShownInTheFormThatSuitsIt() throws Exception {
+    for (String service : new String[] {"billing", "search", "web"}) {
+      String value = "{\"name\":\"%s\",\"replicas\":3,\"ports\":[80,443]}".formatted(service);
+      var _ = server.put("/kv/services/" + service, value);
+    }
+    browser.open(console + "#keys/services%2Fweb");
+    browser.awaitText("\"replicas\": 3");
+
+    String folder = System.getProperty("cairn.screenshots", "");
+    if (!folder.isEmpty()) {
+      browser.screenshot(Files.createDirectories(Path.of(folder)).resolve("console.png"));
+    }
+  }
+
+  @Test
+  void changesAppearAsTheyHappen() throws Exception {
+    browser.open(console + "#changes/live");
+    browser.awaitText("Waiting for changes");
+
+    var _ = server.put("/kv/live/one", "first value");
+
+    browser.awaitText("first value");
+
+    put(server, Bytes.utf8("live/bytes"), Bytes.of(new byte[] {'a', (byte) 0xff}));
+
+    browser.awaitText("61 ff");
+  }
+
+  @Test
+  void noChangeIsMissedWhileTheConnectionIsBroken() throws Exception {
+    browser.open(console + "#keys");
+    var _ =
+        browser.run(
+            """
+            const real = window.fetch;
+            const cut = new AbortController();
+            window.cut = () => cut.abort(new TypeError('cut'));
+            window.fetch = (url, options) => {
+              if (!url.endsWith('/watch')) {
+                return real(url, options);
+              }
+              window.fetch = () => Promise.reject(new TypeError('down'));
+              window.mend = () => { window.fetch = real; };
+              return real(url, {...options, signal: cut.signal});
+            };
+            location.hash = 'changes/broken';
+            """);
+    browser.awaitText("Waiting for changes");
+
+    var _ = browser.run("cut()");
+    browser.awaitText("Trying again");
+    var _ = server.put("/kv/broken/one", "meanwhile");
+    var _ = browser.run("mend()");
+
+    browser.awaitText("meanwhile");
+  }
+
+  @Test
+  void alarmSaysWhatToDo() throws Exception {
+    String member =
+        JsonParser.parseString(server.post("/v3/cluster/member/list", "{}").body())
+            .getAsJsonObject()
+            .getAsJsonArray("members")
+            .get(0)
+            .getAsJsonObject()
+            .get("ID")
+            .getAsString();
+    var _ =
+        server.post(
+            "/v3/maintenance/alarm",
+            "{\"action\":\"ACTIVATE\",\"memberID\":\"%s\",\"alarm\":\"NOSPACE\"}"
+                .formatted(member));
+    browser.open(console + "#cluster");
+    browser.awaitText("default is full, so nothing can be written. Delete what is not needed");
+
+    browser.click("button", "Switch alarms off");
+
+    browser.awaitText("The alarms are off.");
+    assertThat(server.put("/kv/after-the-alarm", "x").statusCode()).isEqualTo(204);
+  }
+
+  @Test
+  void narrowWindowNeedsNoScrollingSideways() throws Exception {
+    browser.resize(600, 900);
+    try {
+      browser.open(console + "#cluster");
+      browser.awaitText("1, all answer");
+
+      assertThat(
+              browser.run("return document.scrollingElement.scrollWidth - innerWidth").getAsInt())
+          .isLessThanOrEqualTo(0);
+    } finally {
+      browser.resize(1280, 900);
+    }
+  }
+
+  @Test
+  void clusterShowsItsLoadAndItsCertificates() throws Exception {
+    browser.open(console + "#cluster");
+    browser.awaitText("1, all answer");
+    browser.awaitText("364 days left");
+
+    Eventually.holds(
+        "the page shows how long writes take",
+        PATIENCE,
+        () -> {
+          var _ = server.put("/kv/load", "value");
+          return WRITES.matcher(browser.text()).find();
+        });
+  }
+
+  @Test
+  void pagesWithoutDataAreShown() throws Exception {
+    for (String page : new String[] {"leases", "transaction"}) {
+      browser.open(console + "#" + page);
+      assertThat(browser.run("return document.getElementById('notice').className").getAsString())
+          .isNotEqualTo("bad");
+    }
+  }
+
+  @Test
+  void keysAreReachedByTheKeyboard() throws Exception {
+    for (String key : new String[] {"a", "b", "c"}) {
+      var _ = server.put("/kv/keyboard/in/" + key, "value of " + key);
+    }
+    browser.open(console + "#keys/keyboard%2F");
+    browser.awaitText("in/");
+    var _ = browser.run("document.querySelector('.list button').focus()");
+
+    browser.press(Browser.ENTER);
+    Eventually.holds("the focus is in the folder", PATIENCE, () -> focused().equals("a"));
+    browser.press(Browser.DOWN, Browser.DOWN, Browser.ENTER);
+
+    browser.awaitText("value of c");
+    assertThat(focused()).isEqualTo("c");
+  }
+
+  private String focused() throws Exception {
+    return browser.run("return document.activeElement.textContent").getAsString();
+  }
+
+  @Test
+  void userSeesWhatItsRolesPermit(@TempDir Path folder) throws Exception {
+    try (HttpServer closed = HttpServer.start(folder, "--bcrypt-cost=4")) {
+      var _ = closed.put("/kv/shop/orders/1", "open");
+      var _ = closed.put("/kv/secret", "hidden");
+      for (int i = 100; i < 250; i++) {
+        put(closed, Bytes.utf8("visitors/" + i), Bytes.EMPTY);
+      }
+      closed.post("/v3/auth/user/add", "{\"name\":\"shop\",\"password\":\"secret\"}");
+      closed.post("/v3/auth/role/add", "{\"name\":\"shop\"}");
+      grant(closed, "shop/", "shop0");
+      grant(closed, "visitors/1", "visitors/249");
+      closed.post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+      closed.post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+      closed.post("/v3/auth/user/grant", "{\"user\":\"shop\",\"role\":\"shop\"}");
+      closed.post("/v3/auth/enable", "{}");
+      browser.open(closed.request("/console/").build().uri().toString());
+      browser.awaitText("log in first");
+
+      browser.click("button", "Log in");
+      browser.type("name", "root");
+      browser.type("password", "wrong");
+      browser.press(Browser.ENTER);
+      browser.awaitText("the password is wrong");
+      browser.type("password", "secret");
+      browser.press(Browser.ENTER);
+      browser.awaitText("1, all answer");
+      browser.click("button", "Log out root");
+      browser.awaitText("log in first");
+
+      logIn("shop");
+      browser.click("a", "Keys");
+      browser.awaitText("shop/orders/");
+      // Also lines beyond the window, which are no text of the page as a reader sees it.
+      Eventually.holds("all keys are listed", PATIENCE, () -> listed().contains("visitors/248"));
+      assertThat(listed()).doesNotContain("secret", "visitors/249");
+      browser.click("a", "Access");
+      browser.awaitText("Your user has no permission for this.");
+      browser.open(closed.request("/console/").build().uri() + "#keys/secret%2F");
+      browser.awaitText("There are no keys that shop may read.");
+
+      browser.open(closed.request("/console/").build().uri() + "#keys/shop%2Forders%2F1");
+      browser.click("button", "Edit");
+      browser.type("value", "closed");
+      var _ = browser.run("sessionStorage.setItem('cairn-token', 'ended.1')");
+      browser.click("button", "Save");
+      browser.awaitText("Not saved: Your login has ended");
+      browser.click("dialog//button", "Log in");
+      browser.type("name", "shop");
+      browser.type("password", "secret");
+      browser.press(Browser.ENTER);
+      browser.awaitText("Log out shop");
+      browser.press(Browser.ENTER); // The focus is on the button that saves.
+      browser.awaitText("Not saved: Your user has no permission for this.");
+    }
+  }
+
+  private String listed() throws Exception {
+    return browser.run("return document.querySelector('.list')?.textContent ?? ''").getAsString();
+  }
+
+  private static void grant(HttpServer closed, String from, String to) throws Exception {
+    String range =
+        "{\"permType\":\"READ\",\"key\":\"%s\",\"range_end\":\"%s\"}"
+            .formatted(HttpServer.base64(from), HttpServer.base64(to));
+    closed.post("/v3/auth/role/grant", "{\"name\":\"shop\",\"perm\":" + range + "}");
+  }
+
+  private void logIn(String user) throws Exception {
+    browser.click("button", "Log in");
+    browser.type("name", user);
+    browser.type("password", "secret");
+    browser.click("button[@value='yes']", "Log in");
+  }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a page of the manual tells its reader to type.
+ *
+ * @param blocks in the order of the page
+ */
+record ManualPage(List<Block> blocks) {
+  private static final String FENCE = "```";
+
+  /**
+   * Some commands.
+   *
+   * @param heading the heading above them, without its marks
+   * @param commands lines for a shell
+   */
+  record Block(String heading, String commands) {}
+
+  /** Reads a page such as {@code operate.md}. */
+  static ManualPage read(String name) throws IOException {
+    List<Block> blocks = new ArrayList<>();
+    String heading = "";
+    StringBuilder commands = new StringBuilder();
+    boolean isInside = false;
+    for (String line : Files.readAllLines(Path.of("../../docs", name))) {
+      if (isInside && line.equals(FENCE)) {
+        blocks.add(new Block(heading, commands.toString()));
+        commands.setLength(0);
+        isInside = false;
+      } else if (isInside) {
+        commands.append(line).append('\n');
+      } else if (line.equals(FENCE + "sh")) {
+        isInside = true;
+      } else if (line.startsWith("#")) {
+        heading = line.replaceFirst("^#+ ", "");
+      }
+    }
+    assertThat(isInside).as("an open block in " + name).isFalse();
+    return new ManualPage(List.copyOf(blocks));
+  }
+
+  /** The commands under one heading. */
+  List<Block> under(String heading) {
+    List<Block> found = blocks.stream().filter(block -> block.heading().equals(heading)).toList();
+    assertThat(found).as("commands under '%s'", heading).isNotEmpty();
+    return found;
+  }
+}

@@ -1,0 +1,110 @@
+rule_files:
+  - ../../../../../../../../../docs/monitoring/alerts.yml
+
+evaluation_interval: 1m
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: 'etcd_server_has_leader{instance="m1"}'
+        values: '1x5 0x20'
+      - series: 'etcd_server_has_leader{instance="m2"}'
+        values: '1x25'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CairnNoLeader
+      - eval_time: 10m
+        alertname: CairnNoLeader
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: critical
+            exp_annotations:
+              summary: 'm1 knows no leader: writes fail'
+              action: Look whether a majority of the members runs and can reach each other.
+
+  - interval: 1m
+    input_series:
+      - series: 'cairn_client_memory_refusals_total{instance="m1"}'
+        values: '0x9 7x20'
+      - series: 'cairn_client_memory_evictions_total{instance="m1"}'
+        values: '0x30'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CairnClientMemoryExhausted
+      - eval_time: 11m
+        alertname: CairnClientMemoryExhausted
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: warning
+            exp_annotations:
+              summary: m1 refuses requests or closes connections because its clients hold too much memory
+              action: The log names the client. Check it for leaked watchers or calls, or raise --memory-budget.
+
+  # Half of the syncs take longer than half a second.
+  - interval: 1m
+    input_series:
+      - series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="m1",le="0.512"}'
+        values: '0+50x30'
+      - series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="m1",le="1.024"}'
+        values: '0+100x30'
+      - series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="m1",le="+Inf"}'
+        values: '0+100x30'
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: CairnLogSyncSlow
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: warning
+            exp_annotations:
+              summary: 'm1 takes 1.01376 s to sync its log'
+              action: Give the log a faster disk (--wal-dir), or move other load away from it.
+
+  - interval: 1m
+    input_series:
+      - series: 'etcd_mvcc_db_total_size_in_use_in_bytes{instance="m1",job="cairn"}'
+        values: '95x30'
+      - series: 'etcd_server_quota_backend_bytes{instance="m1",job="cairn"}'
+        values: '100x30'
+      - series: 'cairn_index_bytes{instance="m1",job="cairn"}'
+        values: '92x30'
+      - series: 'cairn_index_limit_bytes{instance="m1",job="cairn"}'
+        values: '100x30'
+      - series: 'grpc_server_handled_total{instance="m1",grpc_code="OK",grpc_method="Put",grpc_service="etcdserverpb.KV"}'
+        values: '0+90x30'
+      - series: 'grpc_server_handled_total{instance="m1",grpc_code="Unavailable",grpc_method="Put",grpc_service="etcdserverpb.KV"}'
+        values: '0+10x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: CairnQuotaNearlyUsed
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              job: cairn
+              severity: critical
+            exp_annotations:
+              summary: 'm1 uses 95% of its quota; at 100 % it refuses puts'
+              action: Compact, delete keys, or raise --quota-backend-bytes.
+      - eval_time: 20m
+        alertname: CairnIndexNearlyFull
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              job: cairn
+              severity: critical
+            exp_annotations:
+              summary: 'm1 uses 92% of its index memory; at 100 % the cluster refuses puts'
+              action: Compact, delete keys, or give the member more memory.
+      - eval_time: 20m
+        alertname: CairnRequestsFail
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              grpc_method: Put
+              grpc_service: etcdserverpb.KV
+              severity: critical
+            exp_annotations:
+              summary: 'm1 fails 10% of Put'
+              action: "The member's log names the reason."

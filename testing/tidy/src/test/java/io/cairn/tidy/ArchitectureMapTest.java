@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * ARCHITECTURE.md lists every module, docs/lanes-and-locks.md every lane and lock of a server, and
+ * the types that both name exist. So do the tests that any page names.
+ */
+final class ArchitectureMapTest {
+  private static final String MAP = "ARCHITECTURE.md";
+  private static final String LANES_AND_LOCKS = "docs/lanes-and-locks.md";
+
+  /** The modules in a server's process. */
+  private static final Pattern SERVED =
+      Pattern.compile(
+          "(support/)?(api|archive|auth|backend|consensus|distribution|environment|grpc|http2|kernel"
+              + "|network|server|spi|tls)[^/]*/src/main/java/.*");
+
+  private static final Pattern LOCK =
+      Pattern.compile(
+          "^(?!\\s*(\\*|//)).*(\\bsynchronized\\b|new (Reentrant|Stamped)Lock)", Pattern.MULTILINE);
+
+  private static final Pattern LANE =
+      Pattern.compile("(?:\\.lane|lazily|LazyLane)\\((?:scheduler, )?\"(?<name>[^\"]+)\"");
+
+  /** A type, with a package's folder before it or a member behind it. */
+  private static final Pattern NAMED_TYPE =
+      Pattern.compile("`(?:[a-z./-]+[./])?(?<type>[A-Z]\\w*[a-z]\\w*)");
+
+  private static final Pattern NAMED_TEST = Pattern.compile("`(?<type>[A-Z]\\w*[a-z](?:Test|IT))`");
+
+  @TempDir Path folder;
+
+  @Test
+  void mapMatchesTheCode() {
+    assertThat(complaints(SourceTree.ofThisBuild())).isEmpty();
+  }
+
+  @Test
+  void missingModulesLanesLocksAndTypesAreReported() throws IOException {
+    plant("pom.xml", "<packaging>pom</packaging><module>kernel</module><module>auth</module>");
+    plant("kernel/pom.xml", "");
+    plant("auth/pom.xml", "");
+    plant("auth/src/main/java/Auth.java", "");
+    plant(
+        "kernel/src/main/java/Locked.java",
+        "/** Nothing synchronized. */ class Locked { synchronized void a() {} }");
+    plant("kernel/src/main/java/Known.java", "class Known { Object o = new ReentrantLock(); }");
+    plant("kernel/src/main/java/Free.java", "class Free {\n  // Not synchronized.\n}");
+    plant(
+        "kernel/src/main/java/Lanes.java", "scheduler.lane(\"raft\"); scheduler.lane(\"flush\");");
+    plant(MAP, "`kernel`: `apply/Lanes.start`, `api-x/Gone`\n");
+    plant(LANES_AND_LOCKS, "`raft`, `Known`, `Lost`\n");
+    plant("docs/decisions/001.md", "Checked by `Known`, `FormerTest`, `FormerIT`.\n");
+
+    assertThat(complaints(new SourceTree(folder)))
+        .containsExactlyInAnyOrder(
+            "ARCHITECTURE.md: module auth is missing",
+            "ARCHITECTURE.md: there is no type Gone",
+            "docs/lanes-and-locks.md: lane flush is missing",
+            "docs/lanes-and-locks.md: lock Locked is missing",
+            "docs/lanes-and-locks.md: there is no type Lost",
+            "docs/decisions/001.md: there is no type FormerTest",
+            "docs/decisions/001.md: there is no type FormerIT");
+  }
+
+  private void plant(String file, String content) throws IOException {
+    Path path = folder.resolve(file);
+    Files.createDirectories(path.getParent());
+    Files.writeString(path, content);
+  }
+
+  private static List<String> complaints(SourceTree tree) {
+    List<Path> sources = tree.filesEndingIn(".java");
+    Set<String> modules = new TreeSet<>();
+    tree.modules().forEach(module -> modules.add("module " + module.getFileName()));
+    Set<String> lanesAndLocks = new TreeSet<>();
+    for (Path source : sources) {
+      if (SERVED.matcher(tree.name(source)).matches()) {
+        String text = SourceTree.read(source);
+        LANE.matcher(text)
+            .results()
+            .forEach(lane -> lanesAndLocks.add("lane " + lane.group("name")));
+        if (LOCK.matcher(text).find()) {
+          lanesAndLocks.add("lock " + typeOf(source));
+        }
+      }
+    }
+    Set<String> types =
+        sources.stream().map(ArchitectureMapTest::typeOf).collect(Collectors.toSet());
+    List<String> complaints = new ArrayList<>();
+    complaints.addAll(complaints(tree, MAP, modules, types));
+    complaints.addAll(complaints(tree, LANES_AND_LOCKS, lanesAndLocks, types));
+    for (Path page : tree.filesEndingIn(".md")) {
+      complaints.addAll(invented(tree.name(page), SourceTree.read(page), NAMED_TEST, types));
+    }
+    return complaints;
+  }
+
+  /** One line for each of {@code required} that {@code page} lacks, and each type it invents. */
+  private static List<String> complaints(
+      SourceTree tree, String page, Set<String> required, Set<String> types) {
+    String text = SourceTree.read(tree.root().resolve(page));
+    List<String> complaints = new ArrayList<>();
+    for (String one : required) {
+      String name = one.substring(one.indexOf(' ') + 1);
+      if (!Pattern.compile("`" + Pattern.quote(name) + "\\b").matcher(text).find()) {
+        complaints.add(page + ": " + one + " is missing");
+      }
+    }
+    complaints.addAll(invented(page, text, NAMED_TYPE, types));
+    return complaints;
+  }
+
+  /** One line for each type that {@code text} names by {@code naming} and that does not exist. */
+  private static List<String> invented(
+      String page, String text, Pattern naming, Set<String> types) {
+    return naming
+        .matcher(text)
+        .results()
+        .map(named -> named.group("type"))
+        .distinct()
+        .filter(type -> !types.contains(type))
+        .map(type -> page + ": there is no type " + type)
+        .toList();
+  }
+
+  private static String typeOf(Path source) {
+    String name = String.valueOf(source.getFileName());
+    return name.substring(0, name.length() - ".java".length());
+  }
+}
