@@ -12,6 +12,7 @@ module io.cairn.spi {
 
   exports io.cairn.spi.auth;
   exports io.cairn.spi.consensus;
+  exports io.cairn.spi.coordination;
   exports io.cairn.spi.environment;
   exports io.cairn.spi.memory;
   exports io.cairn.spi.metrics;

@@ -3,7 +3,7 @@ package io.cairn.apigrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.apigrpc.coordination.CoordinationException;
+import io.cairn.spi.coordination.CoordinationException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Reason;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.apigrpc.coordination.CoordinationException;
-import io.cairn.apigrpc.coordination.Elections;
-import io.cairn.apigrpc.coordination.Elections.Leader;
-import io.cairn.apigrpc.coordination.LeaderChanges;
-import io.cairn.apigrpc.coordination.Locks;
 import io.cairn.apigrpc.wire.CoordinationMessages;
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.coordination.CoordinationException;
+import io.cairn.spi.coordination.Elections;
+import io.cairn.spi.coordination.Elections.Leader;
+import io.cairn.spi.coordination.LeaderChanges;
+import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.store.StoreException;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;

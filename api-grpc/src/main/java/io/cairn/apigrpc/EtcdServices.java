@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.apigrpc.coordination.Elections;
-import io.cairn.apigrpc.coordination.Locks;
 import io.cairn.apigrpc.wire.AuthMessages;
 import io.cairn.apigrpc.wire.ClusterMessages;
 import io.cairn.apigrpc.wire.KvRequests;
@@ -10,6 +8,8 @@ import io.cairn.apigrpc.wire.LeaseMessages;
 import io.cairn.apigrpc.wire.MaintenanceMessages;
 import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.coordination.Elections;
+import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.BackupStream;

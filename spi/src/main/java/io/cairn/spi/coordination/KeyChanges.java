@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;
@@ -51,21 +51,27 @@ final class KeyChanges implements AutoCloseable {
 
   /** Watches {@code keys} from {@code revision} on, for {@code caller}. */
   KeyChanges(WatchService watch, Caller caller, KeyRange keys, long revision) {
-    this(watch, caller, keys, revision, false);
+    this(watch, caller, caller.call(), keys, revision, false);
   }
 
   private KeyChanges(
-      WatchService watch, Caller caller, KeyRange keys, long revision, boolean noPut) {
-    this.lane = caller.call().executor();
-    this.charge = caller.call().memory().newCharge();
+      WatchService watch,
+      Caller caller,
+      Caller.Call wait,
+      KeyRange keys,
+      long revision,
+      boolean noPut) {
+    this.lane = wait.executor();
+    this.charge = wait.memory().newCharge();
     this.stream = watch.open(caller, this::wake);
     stream.create(
         new WatchRequest(keys.key(), keys.end(), revision, false, noPut, false, false, 0, false));
   }
 
   /** Watches only the deletions of {@code keys}. */
-  static KeyChanges ofDeletions(WatchService watch, Caller caller, KeyRange keys, long revision) {
-    return new KeyChanges(watch, caller, keys, revision, true);
+  static KeyChanges ofDeletions(
+      WatchService watch, Caller caller, Caller.Call wait, KeyRange keys, long revision) {
+    return new KeyChanges(watch, caller, wait, keys, revision, true);
   }
 
   private void wake() {

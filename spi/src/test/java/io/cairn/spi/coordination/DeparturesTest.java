@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,15 +36,30 @@ final class DeparturesTest {
   }
 
   @Test
-  void keyOfAContenderThatWaitsAgainIsKept() {
+  void returningContenderWaitsForItsQueuedDeletionAndCannotDropIt() {
     IntStream.range(0, Departures.IN_FLIGHT_MAX).forEach(i -> depart("key" + i));
-    depart("returned");
     depart("gone");
+    depart("returned");
 
-    departures.cancel(Bytes.utf8("returned"));
+    var mayEnter = departures.finishNow(Bytes.utf8("returned")).toCompletableFuture();
+
+    assertThat(deleted).endsWith("returned").doesNotContain("gone");
+    assertThat(mayEnter).isNotDone();
     List.copyOf(pending).forEach(deletion -> deletion.completeExceptionally(refusal));
+    assertThat(mayEnter).isCompleted();
+    assertThat(deleted).containsOnlyOnce("gone", "returned");
+  }
 
-    assertThat(deleted).contains("gone").doesNotContain("returned");
+  @Test
+  void returningContenderWaitsForItsDeletionInFlight() {
+    depart("returned");
+
+    var mayEnter = departures.finishNow(Bytes.utf8("returned")).toCompletableFuture();
+
+    assertThat(mayEnter).isNotDone();
+    assertThat(departures.finishNow(Bytes.utf8("other")).toCompletableFuture()).isCompleted();
+    pending.getFirst().completeExceptionally(refusal);
+    assertThat(mayEnter).isCompleted();
   }
 
   private void depart(String key) {

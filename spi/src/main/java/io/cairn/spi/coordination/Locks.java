@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -29,8 +29,9 @@ public final class Locks {
    *
    * @param key the key that exists as long as the lock is held; comparing it in a transaction makes
    *     a write depend on the lock
+   * @param revision the revision at which the key was created; each holder has a greater one
    */
-  public record Held(ResponseHeader header, Bytes key) {}
+  public record Held(ResponseHeader header, Bytes key, long revision) {}
 
   /**
    * Waits for a lock.
@@ -39,13 +40,22 @@ public final class Locks {
    *     the lease of a lock that is held or waited for, the request refers to the same lock
    */
   public CompletionStage<Held> lock(Caller caller, Bytes name, long lease) {
+    return lock(caller, caller.call(), name, lease);
+  }
+
+  /**
+   * Waits for a lock until {@code wait} ends. This is for {@link Caller#LOCAL}, whose own call
+   * never ends. A free lock is acquired even if {@code wait} has already ended.
+   */
+  public CompletionStage<Held> lock(Caller caller, Caller.Call wait, Bytes name, long lease) {
     return contenders
         .enter(caller, name, lease, Bytes.EMPTY)
         .thenCompose(place ->
             (place.oldest()
                     ? CompletableFuture.completedFuture(place.header())
-                    : contenders.awaitTurn(caller, place, "mutex: session is expired"))
-                .thenApply(header -> new Held(header, place.own().key())));
+                    : contenders.awaitTurn(caller, wait, place, "mutex: session is expired"))
+                .thenApply(
+                    header -> new Held(header, place.own().key(), place.own().createRevision())));
   }
 
   /** Releases a lock, or the place in its queue. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
 /** A lock or an election was refused; the message is the one that etcd's clients expect. */
 public final class CoordinationException extends RuntimeException {

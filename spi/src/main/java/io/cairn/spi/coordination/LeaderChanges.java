@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
-import io.cairn.apigrpc.coordination.Elections.Leader;
+import io.cairn.spi.coordination.Elections.Leader;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -54,6 +54,15 @@ public final class Elections {
    * @param value the first value that the leader proclaims
    */
   public CompletionStage<Won> campaign(Caller caller, Bytes name, long lease, Bytes value) {
+    return campaign(caller, caller.call(), name, lease, value);
+  }
+
+  /**
+   * Campaigns until {@code wait} ends. This is for {@link Caller#LOCAL}, whose own call never ends.
+   * A vacant election is won even if {@code wait} has already ended.
+   */
+  public CompletionStage<Won> campaign(
+      Caller caller, Caller.Call wait, Bytes name, long lease, Bytes value) {
     return contenders
         .enter(caller, name, lease, value)
         .thenCompose(place -> {
@@ -68,7 +77,7 @@ public final class Elections {
               .thenCompose(_ ->
                   place.oldest()
                       ? CompletableFuture.completedFuture(null)
-                      : contenders.awaitTurn(caller, place, "election: not leader"))
+                      : contenders.awaitTurn(caller, wait, place, "election: not leader"))
               .thenApply(_ -> won);
         });
   }

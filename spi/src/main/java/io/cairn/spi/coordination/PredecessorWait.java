@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Caller;
@@ -23,19 +23,21 @@ import org.jspecify.annotations.Nullable;
 final class PredecessorWait {
   private final StoreService store;
   private final Caller caller;
+  private final Caller.Call wait;
   private final Contenders.Place place;
   private final CompletableFuture<Void> isOldest = new CompletableFuture<>();
   private @Nullable KeyChanges deletions;
 
-  PredecessorWait(StoreService store, Caller caller, Contenders.Place place) {
+  PredecessorWait(StoreService store, Caller caller, Caller.Call wait, Contenders.Place place) {
     this.store = store;
     this.caller = caller;
+    this.wait = wait;
     this.place = place;
   }
 
   /** Begins to wait, on any thread. The result stays incomplete if the call ends first. */
   CompletionStage<Void> start() {
-    caller.call().onEnd(this::stopWatching);
+    wait.onEnd(this::stopWatching);
     search();
     return isOldest;
   }
@@ -50,7 +52,8 @@ final class PredecessorWait {
       return;
     }
     KeyRange key = KeyRange.single(KeyValueFormat.key(found.kvs().getFirst()));
-    deletions = KeyChanges.ofDeletions(store.watch(), caller, key, found.header().revision() + 1);
+    deletions =
+        KeyChanges.ofDeletions(store.watch(), caller, wait, key, found.header().revision() + 1);
     after(
         deletions.next(),
         _ -> {
@@ -63,11 +66,11 @@ final class PredecessorWait {
     var _ =
         step.thenAcceptAsync(
                 result -> {
-                  if (!caller.call().ended()) {
+                  if (!wait.ended()) {
                     next.accept(result);
                   }
                 },
-                caller.call().executor())
+                wait.executor())
             .exceptionally(failure -> {
               isOldest.completeExceptionally(failure);
               return null;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.coordination;
+package io.cairn.spi.coordination;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -78,15 +78,14 @@ final class Contenders {
     }
     KeyRange all = keys(name);
     Bytes key = joined(all.key(), Bytes.utf8(Long.toHexString(lease)));
-    departures.cancel(key);
     PutRequest put = new PutRequest(key, value, lease, false, false, false);
     RangeRequest own = RangeRequest.of(KeyRange.single(key));
-    return store
-        .kv()
-        .txn(
-            caller,
-            new TxnRequest(
-                List.of(createdAt(key, 0)), List.of(put, oldest(all)), List.of(own, oldest(all))))
+    TxnRequest entry =
+        new TxnRequest(
+            List.of(createdAt(key, 0)), List.of(put, oldest(all)), List.of(own, oldest(all)));
+    return departures
+        .finishNow(key)
+        .thenCompose(_ -> store.kv().txn(caller, entry))
         .thenApply(entered -> place(all.key(), put, entered));
   }
 
@@ -111,16 +110,17 @@ final class Contenders {
   }
 
   /**
-   * Completes when no older key is left and the contender's own key still exists. If the client
-   * disconnects first, or an error occurs, the contender's key is deleted.
+   * Completes when no older key is left and the contender's own key still exists. If {@code wait}
+   * ends first, or an error occurs, the contender's key is deleted.
    *
    * @param expired the error message if its lease has expired meanwhile
    */
-  CompletionStage<ResponseHeader> awaitTurn(Caller caller, Place place, String expired) {
+  CompletionStage<ResponseHeader> awaitTurn(
+      Caller caller, Caller.Call wait, Place place, String expired) {
     CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
-    caller.call().onEnd(() -> turn.cancel(false));
+    wait.onEnd(() -> turn.cancel(false));
     var _ =
-        new PredecessorWait(store, caller, place)
+        new PredecessorWait(store, caller, wait, place)
             .start()
             .thenCompose(_ -> confirmed(caller, place, expired))
             .whenComplete((header, failure) -> {

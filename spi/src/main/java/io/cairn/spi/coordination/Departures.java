@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.coordination;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.TxnResult;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the keys of contenders that have stopped waiting, a limited number at a time.
+ *
+ * <p>A connection that closes can end thousands of waits at once. Their deletions would overflow
+ * the store's queue of writes, so that they and the writes of other clients would be refused.
+ */
+@ThreadSafe
+final class Departures {
+  static final int IN_FLIGHT_MAX = 256;
+
+  /** The memory for the objects of a queued deletion, without its key and token. */
+  private static final int DEPARTURE_BYTES = 384;
+
+  private record Departure(
+      Bytes key,
+      Caller caller,
+      TxnRequest deletion,
+      MemoryCharge charge,
+      CompletableFuture<Void> finished) {}
+
+  private final BiFunction<Caller, TxnRequest, CompletionStage<TxnResult>> txn;
+
+  // These are guarded by this.
+  private final SequencedMap<Bytes, Departure> queue = new LinkedHashMap<>();
+  private final Map<Bytes, Departure> inFlight = new LinkedHashMap<>();
+
+  /** Exceeds the size of the map if calls with the same lease have stopped waiting together. */
+  private int inFlightCount;
+
+  Departures(BiFunction<Caller, TxnRequest, CompletionStage<TxnResult>> txn) {
+    this.txn = txn;
+  }
+
+  /**
+   * Deletes {@code contender} with the permissions of {@code caller}, whose call may have ended.
+   */
+  void add(Caller caller, KeyValue contender) {
+    String token = caller.token();
+    // Caller.LOCAL has an endless call, and a copy of it would lose its permissions.
+    Caller detached =
+        caller.call().equals(Caller.Call.ENDLESS)
+            ? caller
+            : new Caller(
+                token,
+                caller.certificateName(),
+                caller.requireLeader(),
+                caller.viaGateway(),
+                Caller.Call.ENDLESS);
+    KeyRange key = KeyRange.single(contender.key().compact());
+    TxnRequest deletion =
+        new TxnRequest(
+            List.of(Contenders.createdAt(key.key(), contender.createRevision())),
+            List.of(new DeleteRequest(key, false)),
+            List.of());
+    MemoryCharge charge = caller.call().memory().newLastingCharge();
+    charge.set(DEPARTURE_BYTES + key.key().length() + (token == null ? 0L : token.length()));
+    release(
+        enqueue(new Departure(key.key(), detached, deletion, charge, new CompletableFuture<>())));
+    sendQueued();
+  }
+
+  /**
+   * Sends the deletion of {@code key} at once if it is queued. The result completes when the
+   * deletion is over, so that it cannot remove the key of a contender that has returned.
+   *
+   * <p>The deletion is never dropped, because the returning contender is not yet authenticated.
+   */
+  CompletionStage<?> finishNow(Bytes key) {
+    Departure queued;
+    synchronized (this) {
+      queued = queue.remove(key);
+      if (queued == null) {
+        Departure sent = inFlight.get(key);
+        return sent == null ? CompletableFuture.completedFuture(null) : sent.finished;
+      }
+      begin(queued);
+    }
+    var _ = send(queued).thenRun(this::sendQueued);
+    return queued.finished;
+  }
+
+  private void sendQueued() {
+    for (Departure next = take(); next != null; next = take()) {
+      CompletableFuture<?> finished = send(next);
+      // After an immediate result the loop continues, so that refusals do not deepen the stack.
+      if (!finished.isDone()) {
+        var _ = finished.thenRun(this::sendQueued);
+      }
+    }
+  }
+
+  /** A key whose deletion fails is deleted when its lease expires. */
+  private CompletableFuture<?> send(Departure departure) {
+    var _ =
+        txn.apply(departure.caller, departure.deletion).whenComplete((_, _) -> finish(departure));
+    return departure.finished;
+  }
+
+  private void finish(Departure departure) {
+    release(departure);
+    synchronized (this) {
+      inFlight.remove(departure.key, departure);
+      inFlightCount--;
+    }
+    departure.finished.complete(null);
+  }
+
+  private synchronized @Nullable Departure enqueue(Departure departure) {
+    return queue.put(departure.key, departure);
+  }
+
+  private synchronized @Nullable Departure take() {
+    if (queue.isEmpty() || inFlightCount >= IN_FLIGHT_MAX) {
+      return null;
+    }
+    Departure first = queue.pollFirstEntry().getValue();
+    begin(first);
+    return first;
+  }
+
+  private void begin(Departure departure) {
+    inFlight.put(departure.key, departure);
+    inFlightCount++;
+  }
+
+  private static void release(@Nullable Departure departure) {
+    if (departure != null) {
+      departure.charge.close();
+    }
+  }
+}
