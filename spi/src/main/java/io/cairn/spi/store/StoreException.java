@@ -10,8 +10,14 @@ public final class StoreException extends RuntimeException {
 
   /** Refuses for {@code reason}. */
   public StoreException(Reason reason) {
-    super(reason.toString(), null, false, false);
+    super(null, null, false, false);
     this.reason = reason;
+  }
+
+  /** The reason as a sentence. It is built on demand, because transports do not need it. */
+  @Override
+  public String getMessage() {
+    return ReasonText.of(reason);
   }
 
   /** Why the request was refused. */
