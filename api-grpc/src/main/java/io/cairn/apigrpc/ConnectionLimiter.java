@@ -69,12 +69,23 @@ final class ConnectionLimiter {
   private void count(int change, int bytesEach) {
     connections += change;
     bytes += (long) change * bytesEach;
+    applyLimits();
+  }
+
+  private void sweep() {
+    applyLimits(); // The memory limit rises again when leases or users are deleted.
+    if (sweep != null) {
+      memory.evictIdle(Math.ceilDiv(connections, SWEEP_DIVISOR), IDLE_MILLIS);
+    }
+  }
+
+  private void applyLimits() {
     boolean isFull = connections >= connectionsMax || bytes >= memory.capacity() * 3 / 4;
     if (isFull && sweep == null) {
       listeners.forEach(listener -> listener.config().setAutoRead(false));
       sweep =
           acceptor.scheduleWithFixedDelay(
-              () -> memory.evictIdle(Math.ceilDiv(connections, SWEEP_DIVISOR), IDLE_MILLIS),
+              this::sweep,
               SWEEP_MILLIS,
               SWEEP_MILLIS,
               TimeUnit.MILLISECONDS);

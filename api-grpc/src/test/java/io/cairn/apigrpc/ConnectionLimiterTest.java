@@ -72,6 +72,20 @@ final class ConnectionLimiterTest {
   }
 
   @Test
+  void connectionsAreAcceptedAgainWhenTheMemoryLimitHasRisen() throws IOException {
+    long capacity = fixture.memory.capacity();
+    fixture.memory.setCapacity(16 << 10);
+    greet(connect());
+    greet(connect());
+    assertThat(fixture.logged()).singleElement().asString().contains("--memory-budget");
+    Socket further = connect();
+
+    fixture.memory.setCapacity(capacity);
+
+    greet(further);
+  }
+
+  @Test
   void reachedBoundIsReportedOnceWithItsRemedy() throws IOException {
     for (int i = 0; i < CONNECTIONS_MAX; i++) {
       greet(connect());

@@ -27,13 +27,17 @@ import java.util.function.LongSupplier;
  * after about a second. A connection whose requests complete quickly is light even if it is busy. A
  * connection with unfinished requests, unread responses or many watchers is heavy.
  *
+ * <p>A connection that holds at most 8 KiB, which is enough for a few small requests, is
+ * <i>small</i>. It is never refused memory. It is evicted only if older small connections fill the
+ * limit.
+ *
  * <table>
  * <caption>Policy</caption>
  * <tr><th>memory in use</th><th>effect</th></tr>
  * <tr><td>above 7/8 of the capacity</td><td>heavy connections are refused more memory</td></tr>
  * <tr><td>above the capacity</td><td>the heaviest connections are evicted, down to 7/8</td></tr>
- * <tr><td>above 5/4 of the capacity</td><td>all connections are refused more memory, until the
- * evicted ones have released theirs</td></tr>
+ * <tr><td>above 5/4 of the capacity</td><td>all but small connections are refused more memory,
+ * until the evicted ones have released theirs</td></tr>
  * </table>
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never.
@@ -54,10 +58,10 @@ public final class ClientMemory implements MetricSource {
   // Any thread writes and reads these counters. They are read one by one, so a decision may rest on
   // a sum that is off by the changes in flight.
 
-  /** The bytes that accounts have reserved. */
-  private final AtomicLong used = new AtomicLong();
+  /** The bytes reserved by accounts that are neither evicted nor closed. */
+  private final AtomicLong staying = new AtomicLong();
 
-  /** The part of {@link #used} that belongs to evicted or closed accounts. */
+  /** The bytes still reserved by evicted or closed accounts. */
   private final AtomicLong departing = new AtomicLong();
 
   /** The number of accounts that are evicted and not yet closed. */
@@ -104,7 +108,7 @@ public final class ClientMemory implements MetricSource {
 
   /** The bytes in use. */
   public long usedBytes() {
-    return used.get();
+    return staying.get() + departing.get();
   }
 
   /**
@@ -144,21 +148,24 @@ public final class ClientMemory implements MetricSource {
   }
 
   /**
-   * Evicts up to {@code count} connections that have held nothing for {@code idleMillis}, the
-   * oldest first. A transport calls it when it has reached its limit of connections.
+   * Evicts up to {@code count} connections that have held nothing for {@code idleMillis}, those that
+   * have been idle longest first. A transport calls it when it has reached its limit of connections.
    */
   public void evictIdle(int count, long idleMillis) {
-    long since = nanos() - TimeUnit.MILLISECONDS.toNanos(idleMillis);
+    record Idle(MemoryAccount account, long nanos) {}
+    long now = nanos();
     openAccounts().stream()
-        .filter(account -> account.isIdleSince(since))
+        .map(account -> new Idle(account, account.idleNanos(now)))
+        .filter(idle -> idle.nanos >= TimeUnit.MILLISECONDS.toNanos(idleMillis))
+        .sorted(Comparator.comparingLong(Idle::nanos).reversed())
         .limit(count)
-        .forEach(MemoryAccount::evict);
+        .forEach(idle -> idle.account.evict());
   }
 
   @Override
   public void collect(MetricSink sink) {
     sink.gauge("cairn_client_memory_bytes", "The memory that client connections hold.")
-        .add(used.get());
+        .add(usedBytes());
     sink.gauge("cairn_client_memory_limit_bytes", "The limit of that memory.").add(capacity);
     sink.counter(
             "cairn_client_memory_refusals_total",
@@ -181,19 +188,17 @@ public final class ClientMemory implements MetricSource {
   /** Whether an account that would have {@code weight} may reserve {@code bytes} more. */
   boolean admits(long bytes, long weight) {
     long limit = isHeavy(weight) ? lowWater() : capacity + capacity / 4;
-    return used.get() + bytes <= limit;
+    return usedBytes() + bytes <= limit;
   }
 
   /** Changes the reservation of an account. The caller calls {@link #settle} without a lock. */
   void reserve(long change, boolean isDeparting) {
-    used.addAndGet(change);
-    if (isDeparting) {
-      departing.addAndGet(change);
-    }
+    (isDeparting ? departing : staying).addAndGet(change);
   }
 
   /** Records that an account with {@code reservedBytes} was evicted or closed. */
   void departs(long reservedBytes) {
+    staying.addAndGet(-reservedBytes);
     departing.addAndGet(reservedBytes);
   }
 
@@ -219,38 +224,38 @@ public final class ClientMemory implements MetricSource {
 
   /** Applies the policy after reservations have changed. */
   void settle() {
-    long bytes = used.get();
-    if (bytes - departing.get() > capacity && isEvicting.compareAndSet(false, true)) {
+    // Other threads go on charging during an eviction, and leave the next one to this thread.
+    boolean hasEvicted = true;
+    while (hasEvicted && staying.get() > capacity && isEvicting.compareAndSet(false, true)) {
       try {
-        evictHeaviest();
+        hasEvicted = evictHeaviest();
       } finally {
         isEvicting.set(false);
       }
     }
     long stepBytes = capacity / STEPS;
-    long step = bytes / stepBytes;
+    long step = usedBytes() / stepBytes;
     if (step != reportedStep) {
       reportedStep = step;
       listener.accept(step * stepBytes);
     }
   }
 
-  private void evictHeaviest() {
-    record Candidate(MemoryAccount account, long weight) {}
+  /** Returns whether it has evicted an account. */
+  private boolean evictHeaviest() {
     long now = nanos();
-    List<Candidate> candidates = new ArrayList<>();
+    List<EvictionChoice.Candidate> candidates = new ArrayList<>();
     for (MemoryAccount account : openAccounts()) {
-      candidates.add(new Candidate(account, account.weight(now)));
+      account.candidate(now).ifPresent(candidates::add);
     }
-    candidates.sort(Comparator.comparingLong(Candidate::weight).reversed());
-    for (Candidate heaviest : candidates) {
-      if (used.get() - departing.get() <= lowWater()) {
-        return;
-      }
-      if (heaviest.account.evict()) {
-        warn("closed a connection", heaviest.account);
+    boolean hasEvicted = false;
+    for (MemoryAccount chosen : EvictionChoice.of(candidates, capacity, lowWater())) {
+      if (staying.get() > lowWater() && chosen.evict()) {
+        hasEvicted = true;
+        warn("closed a connection", chosen);
       }
     }
+    return hasEvicted;
   }
 
   private List<MemoryAccount> openAccounts() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.memory;
 
+import java.util.Optional;
 import io.cairn.spi.environment.ThreadSafe;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ public final class MemoryAccount implements AutoCloseable {
 
   /** An idle account keeps this reservation, which is enough for one small request. */
   public static final int SPARE_BYTES = 2048;
+
+  /** The most that a small connection holds. See {@link ClientMemory}. */
+  private static final int SMALL_BYTES = 8 << 10;
 
   private static final int HEADROOM_BYTES_MAX = 32 << 10;
 
@@ -136,6 +140,7 @@ public final class MemoryAccount implements AutoCloseable {
   private boolean admits(ClientMemory memory, long change) {
     long missing = held.total() + change - reservedBytes;
     return missing <= 0
+        || held.total() + change <= SMALL_BYTES
         || memory.admits(missing, weight(memory.nanos()) + change / AgedBytes.FULL_WEIGHT_TICKS);
   }
 
@@ -168,8 +173,18 @@ public final class MemoryAccount implements AutoCloseable {
     return held.weight(nowNanos);
   }
 
-  synchronized boolean isIdleSince(long nanos) {
-    return held.total() == 0 && lastChargeNanos - nanos <= 0;
+  /** The state by which evictions are chosen; empty if the connection is closing already. */
+  synchronized Optional<EvictionChoice.Candidate> candidate(long nowNanos) {
+    return isEvicted || isClosed
+        ? Optional.empty()
+        : Optional.of(
+            new EvictionChoice.Candidate(
+                this, reservedBytes(), weight(nowNanos), held.total() <= SMALL_BYTES));
+  }
+
+  /** The time since the last charge began; negative if the account holds memory or is evicted. */
+  synchronized long idleNanos(long nowNanos) {
+    return held.total() == 0 && !isEvicted ? nowNanos - lastChargeNanos : -1;
   }
 
   synchronized long reservedBytes() {

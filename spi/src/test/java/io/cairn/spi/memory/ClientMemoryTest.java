@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.memory;
 
+import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.environment.EventLog;
@@ -61,6 +62,82 @@ final class ClientMemoryTest {
 
     assertThat(evicted).containsOnly("stalled").hasSizeBetween(100, 200);
     assertThat(warnings).singleElement().asString().contains("closed a connection", "stalled");
+  }
+
+  /** After a long pause of the collector, one small request outweighs a new buffer of 60 KiB. */
+  @Test
+  void smallConnectionWhoseRequestIsSlowOutlivesNewLargeOnes() {
+    openIdle(CAPACITY * 3L / 4);
+    open("slow").newCharge().add(3 * KIB);
+    pass(1000);
+
+    IntStream.range(0, 300).forEach(_ -> open("flood").newCharge().add(60 * KIB));
+
+    assertThat(evicted).containsOnly("flood");
+  }
+
+  @Test
+  void lowerLimitClosesTheNewestOfTheSmallConnections() {
+    var _ = open("established");
+    open("writing").newCharge().add(3 * KIB);
+    openIdle(CAPACITY / 2);
+    pass(1000);
+
+    memory.setCapacity(CAPACITY / 4);
+
+    assertThat(evicted).containsOnly("idle");
+    assertThat(evicted.size() * (long) (FIXED + MemoryAccount.SPARE_BYTES))
+        .isCloseTo(CAPACITY / 2 - CAPACITY / 4 * 7L / 8, within(32L * KIB));
+  }
+
+  @Test
+  void smallConnectionsThatFillTheLimitAreEvictedRatherThanABusyOne() {
+    while (memory.usedBytes() < CAPACITY * 15L / 16) {
+      open("stalled").newCharge().add(7 * KIB);
+    }
+    pass(2000);
+    open("busy").newCharge().add(100 * KIB);
+
+    IntStream.range(0, 400).forEach(_ -> open("stalled").newCharge().add(7 * KIB));
+
+    assertThat(evicted).containsOnly("stalled");
+  }
+
+  /** Other threads go on charging while one thread evicts. The callback stands in for them. */
+  @Test
+  void growthDuringAnEvictionIsNotPaidForByLighterConnections() {
+    open("busy").newCharge().add(100 * KIB);
+    MemoryCharge growing = open("growing").newCharge();
+    MemoryAccount first = memory.open("first", FIXED, () -> growing.add(CAPACITY));
+
+    first.newCharge().add(CAPACITY);
+
+    assertThat(first.isEvicted()).isTrue();
+    assertThat(evicted).containsExactly("growing");
+  }
+
+  @Test
+  void smallConnectionIsNotRefusedWhileEvictedOnesHoldTheMemory() {
+    open("large").newCharge().add(2L * CAPACITY);
+    MemoryCharge small = open("small").newCharge();
+
+    assertThat(small.tryAdd(8 * KIB)).isTrue();
+    assertThat(small.tryAdd(16 * KIB)).isFalse();
+  }
+
+  @Test
+  void connectionThatHasBeenIdleLongestIsEvictedFirst() {
+    MemoryCharge request = open("established").newCharge();
+    var _ = open("silent");
+    pass(1000);
+    request.add(500);
+    request.close();
+    pass(60_000);
+
+    memory.evictIdle(1, 10_000);
+    memory.evictIdle(1, 10_000);
+
+    assertThat(evicted).containsExactly("silent", "established");
   }
 
   @Test
@@ -180,6 +257,12 @@ final class ClientMemoryTest {
 
   private MemoryAccount open(String client) {
     return memory.open(client, FIXED, () -> evicted.add(client));
+  }
+
+  private void openIdle(long untilBytes) {
+    while (memory.usedBytes() < untilBytes) {
+      var _ = open("idle");
+    }
   }
 
   private void pass(long millis) {

@@ -59,6 +59,7 @@ final class FloodIT {
     Flood.TRANSIENT.forEach(flood -> rounds.put(flood.name(), List.of(flood)));
     rounds.put("all at once", Flood.TRANSIENT);
     Flood.LASTING.forEach(flood -> rounds.put(flood.name(), List.of(flood)));
+    rounds.put("all at once, with leases and roles at their limits", Flood.TRANSIENT);
     return rounds.entrySet().stream()
         .map(round ->
             DynamicTest.dynamicTest(

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.memory;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Chooses the connections to close when clients exceed their memory limit.
+ *
+ * <p>Weight alone is not enough. When a pause of the member delays all requests, one small request
+ * outweighs the large buffers that a flood has just filled, although closing its connection frees
+ * almost nothing. Small connections are therefore exempt, the oldest first, as long as they fit
+ * into 13/16 of the capacity. The others are closed in the order of their weight.
+ */
+final class EvictionChoice {
+  /** The state of an account at one moment. */
+  record Candidate(MemoryAccount account, long reservedBytes, long weight, boolean isSmall) {}
+
+  private EvictionChoice() {}
+
+  /** The accounts to evict so that the remaining ones reserve at most {@code targetBytes}. */
+  static List<MemoryAccount> of(List<Candidate> oldestFirst, long capacity, long targetBytes) {
+    // This is more than the 3/4 that idle connections may take, and less than the target.
+    long exemptBytesLeft = capacity / 16 * 13;
+    long excess = -targetBytes;
+    List<Candidate> exposed = new ArrayList<>();
+    for (Candidate each : oldestFirst) {
+      excess += each.reservedBytes;
+      if (each.isSmall && each.reservedBytes <= exemptBytesLeft) {
+        exemptBytesLeft -= each.reservedBytes;
+      } else {
+        exposed.add(each);
+      }
+    }
+    // The sort is stable, so the reversed list has the newest first among equal weights.
+    exposed.sort(Comparator.comparingLong(Candidate::weight));
+    List<MemoryAccount> chosen = new ArrayList<>();
+    for (Candidate heaviest : exposed.reversed()) {
+      if (excess <= 0) {
+        break;
+      }
+      excess -= heaviest.reservedBytes;
+      chosen.add(heaviest.account);
+    }
+    return chosen;
+  }
+}
