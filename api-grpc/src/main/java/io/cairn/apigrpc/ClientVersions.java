@@ -15,15 +15,15 @@ final class ClientVersions {
   /** Clients may send any string. Further versions beyond this number count as {@link #OTHER}. */
   private static final int VERSIONS_MAX = 32;
 
-  private static final byte[] UNKNOWN = "unknown".getBytes(UTF_8);
-  private static final byte[] OTHER = "other".getBytes(UTF_8);
+  private static final String UNKNOWN = "unknown";
+  private static final String OTHER = "other";
 
   private static final class Version {
-    private final byte[] name;
+    private final String name;
     private final LongAdder unary = new LongAdder();
     private final LongAdder streams = new LongAdder();
 
-    Version(byte[] name) {
+    Version(String name) {
       this.name = name;
     }
   }
@@ -34,31 +34,31 @@ final class ClientVersions {
   private volatile Version[] versions = {new Version(UNKNOWN)};
 
   /** Counts a call of a client that sent {@code version}, or none. */
-  void count(byte @Nullable [] version, boolean isUnary) {
+  void count(@Nullable String version, boolean isUnary) {
     Version known = find(version == null ? UNKNOWN : version);
     (isUnary ? known.unary : known.streams).increment();
   }
 
-  private Version find(byte[] name) {
+  private Version find(String name) {
     for (Version version : versions) {
-      if (Arrays.equals(version.name, name)) {
+      if (version.name.equals(name)) {
         return version;
       }
     }
     return add(name);
   }
 
-  private synchronized Version add(byte[] name) {
+  private synchronized Version add(String name) {
     Version[] known = versions;
     for (Version version : known) {
-      if (Arrays.equals(version.name, name)) {
+      if (version.name.equals(name)) {
         return version;
       }
     }
     if (known.length == VERSIONS_MAX) {
       return other;
     }
-    Version added = new Version(name.clone());
+    Version added = new Version(name);
     Version[] more = Arrays.copyOf(known, known.length + 1);
     more[known.length] = added;
     versions = more;
@@ -77,14 +77,13 @@ final class ClientVersions {
   }
 
   private static void addTo(MetricSink.Values requests, Version version) {
-    String name = new String(version.name, UTF_8);
     long unary = version.unary.sum();
     long streams = version.streams.sum();
     if (unary > 0) {
-      requests.add(unary, "client_api_version", name, "type", "unary");
+      requests.add(unary, "client_api_version", version.name, "type", "unary");
     }
     if (streams > 0) {
-      requests.add(streams, "client_api_version", name, "type", "stream");
+      requests.add(streams, "client_api_version", version.name, "type", "stream");
     }
   }
 }

@@ -73,7 +73,8 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   /** Detects a stalled client while a large response is being sent. */
   private @Nullable StalledClientCheck stalledCheck;
 
-  EventLoopCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {
+  EventLoopCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata metadata) {
+    RequestMetadata.Headers headers = RequestMetadata.of(call, metadata);
     this.environment = environment;
     this.call = call;
     this.memory =
@@ -89,7 +90,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
         tracer.isOn()
             ? tracer.begin(
                 call.getMethodDescriptor().getFullMethodName(),
-                name -> RequestMetadata.text(headers, name))
+                name -> headers.first(RequestMetadata.key(name)))
             : null;
   }
 

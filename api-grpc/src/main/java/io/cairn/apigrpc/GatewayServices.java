@@ -96,7 +96,7 @@ public final class GatewayServices {
    */
   public static Caller callerOf(Metadata headers, Attributes connection) {
     return RequestMetadata.caller(
-        headers,
+        RequestMetadata.of(headers),
         null,
         new Caller.Call() {
           @Override

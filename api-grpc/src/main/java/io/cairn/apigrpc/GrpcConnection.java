@@ -57,9 +57,9 @@ final class GrpcConnection implements Endpoint.Server {
     } else if (method == null) {
       stream.writeTrailers(GrpcHeaders.trailersOnly(methods.refusalOf(headers.path())));
     } else {
-      GrpcStream call = new GrpcStream(stream, method, attributes);
+      GrpcStream call = new GrpcStream(stream, method, attributes, headers);
       try {
-        call.start(headers, deadlines);
+        call.start(deadlines);
       } catch (RuntimeException | Error e) {
         call.close(environment.statusOf(e), new Metadata());
       }

@@ -33,6 +33,7 @@ final class GrpcStream extends ServerCall<Bytes, Reply>
   private final Http2Stream stream;
   private final ServerMethodDefinition<Bytes, Reply> method;
   private final Attributes attributes;
+  private final RequestHeaders headers;
 
   // Both are null while the call is being created, and if it was refused during creation.
   private @Nullable EventLoopCall call;
@@ -45,16 +46,17 @@ final class GrpcStream extends ServerCall<Bytes, Reply>
   private boolean isCancelled;
 
   GrpcStream(
-      Http2Stream stream, ServerMethodDefinition<Bytes, Reply> method, Attributes attributes) {
+      Http2Stream stream, ServerMethodDefinition<Bytes, Reply> method, Attributes attributes, RequestHeaders headers) {
     this.stream = stream;
     this.method = method;
     this.attributes = attributes;
+    this.headers = headers;
   }
 
   /** Creates the call. */
-  void start(RequestHeaders headers, CallDeadlines deadlines) {
+  void start(CallDeadlines deadlines) {
     stream.listen(this);
-    Listener<Bytes> begun = method.getServerCallHandler().startCall(this, headers.metadata());
+    Listener<Bytes> begun = method.getServerCallHandler().startCall(this, new Metadata());
     if (isClosed) {
       begun.onComplete();
       return;
@@ -64,6 +66,10 @@ final class GrpcStream extends ServerCall<Bytes, Reply>
     if (headers.hasTimeout()) {
       deadline = deadlines.add(headers.timeoutNanos(), () -> stream.reset(ErrorCode.CANCEL));
     }
+  }
+
+  RequestHeaders headers() {
+    return headers;
   }
 
   Http2Stream http2() {

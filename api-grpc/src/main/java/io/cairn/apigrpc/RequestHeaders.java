@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cairn.http2.HeaderBlock;
@@ -14,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The headers of a gRPC request, divided into those of the protocol and the call's metadata. */
-final class RequestHeaders {
+final class RequestHeaders implements RequestMetadata.Headers {
   private static final String GRPC = GrpcHeaders.CONTENT_TYPE;
-  private static final byte[][] NONE = {};
+  private static final String[] NONE = {};
 
   /** A timeout this short has passed before a call could begin, so the call must have no effect. */
   private static final long EXPIRED_NANOS = 1_000;
@@ -29,7 +30,7 @@ final class RequestHeaders {
   private long timeoutNanos;
 
   /** Alternating names and values. */
-  private byte[][] metadata = NONE;
+  private String[] metadata = NONE;
 
   private int metadataLength;
 
@@ -84,8 +85,24 @@ final class RequestHeaders {
     return timeoutNanos;
   }
 
-  Metadata metadata() {
-    return InternalMetadata.newMetadata(metadataLength / 2, metadata);
+  @Override
+  public @Nullable String first(Metadata.Key<String> key) {
+    for (int i = 0; i < metadataLength; i += 2) {
+      if (metadata[i].equals(key.name())) {
+        return decodeUtf8(metadata[i + 1]);
+      }
+    }
+    return null;
+  }
+
+  /** The value of a field has one character for each byte. */
+  private static String decodeUtf8(String bytes) {
+    for (int i = 0; i < bytes.length(); i++) {
+      if (bytes.charAt(i) > Byte.MAX_VALUE) {
+        return new String(bytes.getBytes(ISO_8859_1), UTF_8);
+      }
+    }
+    return bytes;
   }
 
   /** Returns whether a request may have the field. */
@@ -122,8 +139,8 @@ final class RequestHeaders {
     if (metadataLength == metadata.length) {
       metadata = Arrays.copyOf(metadata, Math.max(6, 2 * metadataLength));
     }
-    metadata[metadataLength++] = name.getBytes(ISO_8859_1);
-    metadata[metadataLength++] = value.getBytes(ISO_8859_1);
+    metadata[metadataLength++] = name;
+    metadata[metadataLength++] = value;
   }
 
   /** Whether a request with this content type is gRPC. */

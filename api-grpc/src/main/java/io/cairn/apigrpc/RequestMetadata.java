@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.grpc.ServerCall;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsIdentity;
@@ -18,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the caller from a call's headers.
  *
- * <p>If a header is repeated, the first one counts, as in etcd. Values are read as bytes, because
- * the usual conversion would hide characters outside ASCII.
+ * <p>If a header is repeated, the first one counts, as in etcd.
  */
 final class RequestMetadata {
 
@@ -31,29 +31,35 @@ final class RequestMetadata {
 
   private static final String BEARER = "Bearer ";
 
-  private static final TrustedAsciiMarshaller<byte[]> AS_IT_IS =
-      new TrustedAsciiMarshaller<>() {
-        @Override
-        public byte[] toAsciiString(byte[] value) {
-          return value;
-        }
+  private static final Metadata.Key<String> TOKEN = key("token");
+  private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+  private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
+  private static final Metadata.Key<String> GATEWAY_ACCEPT = key("grpcgateway-accept");
+  private static final Metadata.Key<String> CLIENT_API_VERSION = key("client-api-version");
 
-        @Override
-        public byte[] parseAsciiString(byte[] serialized) {
-          return serialized;
-        }
-      };
-
-  private static final Metadata.Key<byte[]> TOKEN = key("token");
-  private static final Metadata.Key<byte[]> AUTHORIZATION = key("authorization");
-  private static final Metadata.Key<byte[]> HAS_LEADER = key("hasleader");
-  private static final Metadata.Key<byte[]> GATEWAY_ACCEPT = key("grpcgateway-accept");
-  private static final Metadata.Key<byte[]> CLIENT_API_VERSION = key("client-api-version");
+  /** The headers of a call, other than those of the protocol. */
+  @FunctionalInterface
+  interface Headers {
+    /** The first value of a header, with U+FFFD for bytes that cannot be decoded; or null. */
+    @Nullable String first(Metadata.Key<String> key);
+  }
 
   private RequestMetadata() {}
 
-  private static Metadata.Key<byte[]> key(String name) {
-    return InternalMetadata.keyOf(name, AS_IT_IS);
+  static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  /** The headers of {@code call}. A {@link GrpcStream} does not convert its own to metadata. */
+  static Headers of(ServerCall<?, ?> call, Metadata metadata) {
+    return call instanceof GrpcStream stream ? stream.headers() : of(metadata);
+  }
+
+  static Headers of(Metadata metadata) {
+    return key -> {
+      Iterable<String> all = metadata.getAll(key);
+      return all == null ? null : all.iterator().next();
+    };
   }
 
   /**
@@ -61,10 +67,10 @@ final class RequestMetadata {
    *
    * @param identity the identity in the client's certificate, if the listener requires one
    */
-  static Caller caller(Metadata headers, @Nullable TlsIdentity identity, Caller.Call call) {
-    String token = first(headers, TOKEN);
+  static Caller caller(Headers headers, @Nullable TlsIdentity identity, Caller.Call call) {
+    String token = headers.first(TOKEN);
     if (token == null) {
-      token = first(headers, AUTHORIZATION);
+      token = headers.first(AUTHORIZATION);
     }
     if (token != null && token.startsWith(BEARER)) {
       token = token.substring(BEARER.length());
@@ -72,8 +78,8 @@ final class RequestMetadata {
     return new Caller(
         token,
         identity == null ? null : identity.commonName(),
-        "true".equals(first(headers, HAS_LEADER)),
-        headers.containsKey(GATEWAY_ACCEPT),
+        "true".equals(headers.first(HAS_LEADER)),
+        headers.first(GATEWAY_ACCEPT) != null,
         call);
   }
 
@@ -87,42 +93,12 @@ final class RequestMetadata {
   }
 
   /** The API version that the client declares, or null. */
-  static byte @Nullable [] apiVersion(Metadata headers) {
-    return headers.get(CLIENT_API_VERSION);
+  static @Nullable String apiVersion(Headers headers) {
+    return headers.first(CLIENT_API_VERSION);
   }
 
-  /** Whether {@code version} is absent or valid UTF-8, as a metric label must be. */
-  static boolean isValidApiVersion(byte @Nullable [] version) {
-    if (version == null) {
-      return true;
-    }
-    for (byte b : version) {
-      if (b < 0) {
-        return isUtf8(version);
-      }
-    }
-    return true;
-  }
-
-  private static boolean isUtf8(byte[] text) {
-    try {
-      var _ = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(text));
-      return true;
-    } catch (CharacterCodingException e) {
-      return false;
-    }
-  }
-
-  /** The value of the header {@code name}; null if there is none. */
-  static @Nullable String text(Metadata headers, String name) {
-    return first(headers, key(name));
-  }
-
-  private static @Nullable String first(Metadata headers, Metadata.Key<byte[]> key) {
-    if (!headers.containsKey(key)) {
-      return null;
-    }
-    Iterable<byte[]> all = headers.getAll(key);
-    return all == null ? null : new String(all.iterator().next(), StandardCharsets.UTF_8);
+  /** Whether {@code version} is absent or could be decoded, as a metric label must be. */
+  static boolean isValidApiVersion(@Nullable String version) {
+    return version == null || version.indexOf('\ufffd') < 0;
   }
 }

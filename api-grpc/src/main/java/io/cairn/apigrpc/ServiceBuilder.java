@@ -112,7 +112,7 @@ final class ServiceBuilder {
     MethodMetrics metrics = environment.metrics().of(service, name, type);
     ServerCallHandler<Bytes, Reply> handler =
         (call, headers) -> {
-          byte[] apiVersion = RequestMetadata.apiVersion(headers);
+          String apiVersion = RequestMetadata.apiVersion(RequestMetadata.of(call, headers));
           if (!RequestMetadata.isValidApiVersion(apiVersion)) {
             Status refusal = StatusMapping.of(new Reason.InvalidClientApiVersion());
             metrics.ended(refusal.getCode(), metrics.begun());

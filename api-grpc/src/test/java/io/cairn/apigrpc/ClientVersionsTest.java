@@ -15,9 +15,9 @@ final class ClientVersionsTest {
   @Test
   void callsAreCountedByVersionAndType() {
     versions.count(null, true);
-    versions.count("3.6".getBytes(UTF_8), true);
-    versions.count("3.6".getBytes(UTF_8), true);
-    versions.count("3.6".getBytes(UTF_8), false);
+    versions.count("3.6", true);
+    versions.count("3.6", true);
+    versions.count("3.6", false);
 
     assertThat(counted())
         .containsExactly(
@@ -29,7 +29,7 @@ final class ClientVersionsTest {
   @Test
   void clientsCannotMakeAnyNumberOfSeries() {
     for (int i = 0; i < 1000; i++) {
-      versions.count(Integer.toString(i).getBytes(UTF_8), true);
+      versions.count(Integer.toString(i), true);
     }
 
     assertThat(counted()).hasSize(32).last().isEqualTo("969.0 client_api_version other type unary");

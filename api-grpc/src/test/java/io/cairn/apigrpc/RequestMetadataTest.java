@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
+import io.cairn.http2.HeaderField;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,25 +29,31 @@ final class RequestMetadataTest {
 
   @Test
   void ofSeveralValuesTheFirstCounts() {
-    Metadata headers =
-        InternalMetadata.newMetadata(
-            "token".getBytes(UTF_8),
-            "Bearer a".getBytes(UTF_8),
-            "token".getBytes(UTF_8),
-            "b".getBytes(UTF_8),
-            "hasleader".getBytes(UTF_8),
-            "false".getBytes(UTF_8),
-            "hasleader".getBytes(UTF_8),
-            "true".getBytes(UTF_8));
+    List<HeaderField> fields =
+        List.of(
+            new HeaderField("token", "Bearer a"),
+            new HeaderField("token", "b"),
+            new HeaderField("hasleader", "false"),
+            new HeaderField("hasleader", "true"));
+    Metadata metadata = new Metadata();
+    fields.forEach(field -> metadata.put(RequestMetadata.key(field.name()), field.value()));
 
-    Caller caller = RequestMetadata.caller(headers, null, Caller.Call.ENDLESS);
+    for (RequestMetadata.Headers headers : List.of(parse(fields), RequestMetadata.of(metadata))) {
+      Caller caller = RequestMetadata.caller(headers, null, Caller.Call.ENDLESS);
 
-    assertThat(caller.token()).isEqualTo("a");
-    assertThat(caller.requireLeader()).isFalse();
+      assertThat(caller.token()).isEqualTo("a");
+      assertThat(caller.requireLeader()).isFalse();
+    }
   }
 
   private static boolean valid(byte[] version) {
-    Metadata headers = InternalMetadata.newMetadata("client-api-version".getBytes(UTF_8), version);
-    return RequestMetadata.isValidApiVersion(RequestMetadata.apiVersion(headers));
+    var field = new HeaderField("client-api-version", new String(version, ISO_8859_1));
+    return RequestMetadata.isValidApiVersion(RequestMetadata.apiVersion(parse(List.of(field))));
+  }
+
+  private static RequestHeaders parse(List<HeaderField> metadata) {
+    List<HeaderField> fields = new ArrayList<>(metadata);
+    fields.addAll(0, List.of(new HeaderField(":method", "POST"), new HeaderField(":path", "/")));
+    return Objects.requireNonNull(RequestHeaders.parse(fields));
   }
 }
