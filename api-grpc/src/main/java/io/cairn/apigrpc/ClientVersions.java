@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricSink;
 import java.util.Arrays;

@@ -85,10 +85,7 @@ final class ConnectionLimiter {
       listeners.forEach(listener -> listener.config().setAutoRead(false));
       sweep =
           acceptor.scheduleWithFixedDelay(
-              this::sweep,
-              SWEEP_MILLIS,
-              SWEEP_MILLIS,
-              TimeUnit.MILLISECONDS);
+              this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
       report();
     } else if (!isFull && sweep != null) {
       sweep.cancel(false);

@@ -46,7 +46,10 @@ final class GrpcStream extends ServerCall<Bytes, Reply>
   private boolean isCancelled;
 
   GrpcStream(
-      Http2Stream stream, ServerMethodDefinition<Bytes, Reply> method, Attributes attributes, RequestHeaders headers) {
+      Http2Stream stream,
+      ServerMethodDefinition<Bytes, Reply> method,
+      Attributes attributes,
+      RequestHeaders headers) {
     this.stream = stream;
     this.method = method;
     this.attributes = attributes;

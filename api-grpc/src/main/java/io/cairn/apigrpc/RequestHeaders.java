@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.http2.HeaderBlock;
 import io.cairn.http2.HeaderField;
 import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.store.Reason;
-import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import java.util.Arrays;
 import java.util.List;

@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.grpc.ServerCall;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsIdentity;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.grpc.InternalMetadata;
-import io.grpc.InternalMetadata.TrustedAsciiMarshaller;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**

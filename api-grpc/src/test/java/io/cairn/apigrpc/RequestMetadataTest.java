@@ -2,16 +2,15 @@
 package io.cairn.apigrpc;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.util.Objects;
-import java.util.ArrayList;
-import java.util.List;
-import io.cairn.http2.HeaderField;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.http2.HeaderField;
 import io.cairn.spi.store.Caller;
-import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Headers that a client library would not send. */

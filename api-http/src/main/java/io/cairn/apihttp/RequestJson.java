@@ -55,6 +55,9 @@ final class RequestJson {
   /** The longest number that is parsed, and the longest part of a value that an error quotes. */
   private static final int NUMBER_CHARS_MAX = 64;
 
+  /** Each of up to 128 nested transactions takes two objects and an array. */
+  private static final int DEPTH_MAX = 3 * (128 + 2);
+
   private final JsonReader json;
   private final ByteBuf out;
 
@@ -64,6 +67,7 @@ final class RequestJson {
     this.json = new JsonReader(new InputStreamReader(bytes, UTF_8.newDecoder()));
     this.out = Unpooled.buffer(object.length());
     json.setStrictness(Strictness.STRICT);
+    json.setNestingLimit(DEPTH_MAX);
   }
 
   /**

@@ -18,8 +18,11 @@ import io.cairn.spi.store.Bytes;
  */
 public final class ProtoReader {
 
-  /** The nesting limit of protobuf's parsers. */
-  static final int DEPTH_MAX = 100;
+  /**
+   * The default of {@code --max-txn-ops} lets transactions nest 128 deep. Each takes two levels,
+   * and so do the operations of the innermost one.
+   */
+  static final int DEPTH_MAX = 2 * 128 + 2;
 
   static final String NUMBER_TOO_LONG = "a number is longer than ten bytes";
 

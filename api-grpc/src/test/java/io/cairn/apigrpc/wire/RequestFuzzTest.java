@@ -3,8 +3,8 @@ package io.cairn.apigrpc.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.cairn.apiprotos.etcdserverpb.CompactionRequest;
 import io.cairn.apiprotos.etcdserverpb.DeleteRangeRequest;
@@ -14,6 +14,7 @@ import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.spi.store.Bytes;
+import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -124,7 +125,7 @@ final class RequestFuzzTest {
   /** Nesting beyond the limit must be refused, not followed until the stack ends. */
   @ParameterizedTest
   @FieldSource("DEPTHS")
-  void nestingIsLimitedAsInGeneratedParsers(int depth) {
+  void nestingIsLimited(int depth) {
     byte[] message = new byte[0];
     for (int i = 0; i < depth; i++) {
       message = RandomRequests.field(0x12, RandomRequests.field(0x22, message));
@@ -132,10 +133,10 @@ final class RequestFuzzTest {
 
     boolean accepted = agree(ROWS.get(3), message);
 
-    assertThat(accepted).isEqualTo(depth <= 50);
+    assertThat(accepted).isEqualTo(depth <= 129);
   }
 
-  static final List<Integer> DEPTHS = List.of(1, 49, 50, 51, 1_000);
+  static final List<Integer> DEPTHS = List.of(1, 50, 128, 129, 130, 1_000);
 
   /** A field that comes in a million parts must not cost a million copies. */
   @ParameterizedTest
@@ -159,7 +160,7 @@ final class RequestFuzzTest {
     Object wanted = null;
     try {
       wanted = row.wanted().apply(read(row.generated(), message));
-    } catch (InvalidProtocolBufferException e) {
+    } catch (IOException e) {
       // Then the hand-written parser must refuse as well.
     }
     Object found = null;
@@ -182,10 +183,18 @@ final class RequestFuzzTest {
    * came in between; protobuf's definition, and Go's classes, which etcd uses, do not. Dynamic
    * messages follow the definition.
    */
-  private static Message read(Message prototype, byte[] message)
-      throws InvalidProtocolBufferException {
-    var _ = prototype.getParserForType().parseFrom(message);
-    DynamicMessage dynamic = DynamicMessage.parseFrom(prototype.getDescriptorForType(), message);
-    return prototype.newBuilderForType().mergeFrom(dynamic.toByteArray()).build();
+  private static Message read(Message prototype, byte[] message) throws IOException {
+    var _ = prototype.getParserForType().parseFrom(input(message));
+    DynamicMessage.Builder dynamic = DynamicMessage.newBuilder(prototype.getDescriptorForType());
+    CodedInputStream input = input(message);
+    dynamic.mergeFrom(input);
+    input.checkLastTagWas(0);
+    return prototype.getParserForType().parseFrom(input(dynamic.build().toByteArray()));
+  }
+
+  private static CodedInputStream input(byte[] message) {
+    CodedInputStream input = CodedInputStream.newInstance(message);
+    var _ = input.setRecursionLimit(ProtoReader.DEPTH_MAX);
+    return input;
   }
 }

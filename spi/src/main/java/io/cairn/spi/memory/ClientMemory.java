@@ -148,8 +148,9 @@ public final class ClientMemory implements MetricSource {
   }
 
   /**
-   * Evicts up to {@code count} connections that have held nothing for {@code idleMillis}, those that
-   * have been idle longest first. A transport calls it when it has reached its limit of connections.
+   * Evicts up to {@code count} connections that have held nothing for {@code idleMillis}, those
+   * that have been idle longest first. A transport calls it when it has reached its limit of
+   * connections.
    */
   public void evictIdle(int count, long idleMillis) {
     record Idle(MemoryAccount account, long nanos) {}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.memory;
 
-import java.util.Optional;
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**

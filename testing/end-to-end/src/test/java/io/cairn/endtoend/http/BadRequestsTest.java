@@ -132,15 +132,15 @@ final class BadRequestsTest {
 
   @Test
   void deeplyNestedTransactionIsAnswered() throws Exception {
-    for (int depth : List.of(49, 60, 500)) {
+    for (int depth : List.of(49, 128, 129, 500)) {
       String nested = "{\"success\":[{\"request_txn\":".repeat(depth) + "{}" + "}]}".repeat(depth);
 
       String response = server.post("/v3/kv/txn", nested).body();
 
-      if (depth == 49) {
-        assertThat(response.split("response_txn", -1)).hasSize(50);
+      if (depth <= 128) {
+        assertThat(response.split("response_txn", -1)).hasSize(depth + 1);
       } else {
-        assertThat(response).containsAnyOf("{\"code\":", "response_txn");
+        assertThat(response).contains(depth == 129 ? "too many operations" : "invalid JSON");
       }
     }
   }
