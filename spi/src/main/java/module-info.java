@@ -21,6 +21,7 @@ module io.cairn.spi {
   exports io.cairn.spi.storage;
   exports io.cairn.spi.storage.files;
   exports io.cairn.spi.store;
+  exports io.cairn.spi.text;
   exports io.cairn.spi.tls;
   exports io.cairn.spi.tracing;
   exports io.cairn.spi.transport;

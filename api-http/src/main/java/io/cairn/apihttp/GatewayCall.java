@@ -64,7 +64,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   private final MethodDescriptor<Bytes, Reply> method;
   private final HttpResponder response;
   private final GatewayResponse output;
-  private final JsonObjects body;
+  private final JsonObjectSplitter body;
   private final BodyMemory bodyMemory;
   private final Deque<Bytes> requests = new ArrayDeque<>(2);
   private final MemoryCharge requestCharge;
@@ -100,7 +100,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     this.deadlineNanos = response.nanos() + timeoutNanos;
     this.output = new GatewayResponse(response, route, format, this::ready);
     int objectBytesMax = objectBytesMax(services);
-    this.body = new JsonObjects(objectBytesMax);
+    this.body = new JsonObjectSplitter(objectBytesMax);
     this.bodyMemory = new BodyMemory(services, request, response, objectBytesMax, this::refuse);
     this.requestCharge = response.newCharge();
     this.attributes = response.attributes();

@@ -30,7 +30,7 @@ public final class HttpApi implements HttpFrontend {
   private final EventLog log;
   private final HttpSettings settings;
   private final MetricsEndpoint metrics;
-  private final LongTexts texts;
+  private final JsonRenderer texts;
 
   /** An API that no connection uses yet. */
   @Inject
@@ -39,7 +39,7 @@ public final class HttpApi implements HttpFrontend {
     this.log = log;
     this.settings = settings.orElse(HttpSettings.DEFAULT);
     this.metrics = new MetricsEndpoint(registry, scheduler, log);
-    this.texts = new LongTexts(scheduler);
+    this.texts = new JsonRenderer(scheduler);
   }
 
   @Override

@@ -38,9 +38,9 @@ final class KeyEndpoints {
 
   private final GatewayServices services;
   private final Gateway gateway;
-  private final LongTexts texts;
+  private final JsonRenderer texts;
 
-  KeyEndpoints(GatewayServices services, Gateway gateway, LongTexts texts) {
+  KeyEndpoints(GatewayServices services, Gateway gateway, JsonRenderer texts) {
     this.services = services;
     this.gateway = gateway;
     this.texts = texts;

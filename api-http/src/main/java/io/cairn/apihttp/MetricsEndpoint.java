@@ -5,7 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricRegistry;
@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.GZIPOutputStream;
-import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /metrics}. Values are collected on a lane, because engines may block on reads. */
 @ThreadSafe
@@ -42,18 +41,15 @@ final class MetricsEndpoint implements MetricSource {
   static final int SCRAPES_MAX = 64;
 
   private final MetricRegistry registry;
-  private final Scheduler scheduler;
+  private final LazyLane lane;
   private final EventLog log;
   private final HealthMetrics health = new HealthMetrics();
   private final LongAdder answered = new LongAdder();
   private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
 
-  /** Created on first use; guarded by this. */
-  private @Nullable Lane lane;
-
   MetricsEndpoint(MetricRegistry registry, Scheduler scheduler, EventLog log) {
     this.registry = registry;
-    this.scheduler = scheduler;
+    this.lane = new LazyLane(scheduler, "metrics");
     this.log = log;
     registry.add(health);
     registry.add(this);
@@ -90,7 +86,7 @@ final class MetricsEndpoint implements MetricSource {
     }
     HttpHeaders more = gzip ? GZIP : EmptyHttpHeaders.INSTANCE;
     response.when(
-        CompletableFuture.supplyAsync(() -> page(isStarting, gzip), lane()::execute)
+        CompletableFuture.supplyAsync(() -> page(isStarting, gzip), lane::execute)
             .whenComplete((_, _) -> scrapes.release()),
         body -> response.send(HttpResponseStatus.OK, PrometheusText.CONTENT_TYPE, body, more));
     return Exchange.IGNORES_BODY;
@@ -100,15 +96,6 @@ final class MetricsEndpoint implements MetricSource {
     byte[] text = collect(isStarting).getBytes(UTF_8);
     answered.increment();
     return gzip ? compressed(text) : text;
-  }
-
-  private synchronized Lane lane() {
-    Lane created = lane;
-    if (created == null) {
-      created = scheduler.lane("metrics");
-      lane = created;
-    }
-    return created;
   }
 
   private String collect(boolean isStarting) {

@@ -54,7 +54,7 @@ final class JsonFuzzTarget {
   }
 
   private static Split split(byte[] input, int pieceBytes) {
-    JsonObjects splitter = new JsonObjects(OBJECT_BYTES_MAX);
+    JsonObjectSplitter splitter = new JsonObjectSplitter(OBJECT_BYTES_MAX);
     List<String> objects = new ArrayList<>();
     for (int at = 0; at < input.length; at += pieceBytes) {
       ByteBuf piece = Unpooled.wrappedBuffer(input, at, Math.min(pieceBytes, input.length - at));

@@ -18,7 +18,7 @@ public final class LmdbBackend implements StorageBackend {
           NAME,
           PluginDescriptor.Kind.STORAGE,
           PluginDescriptor.SPI_VERSION,
-          "a memory-mapped B+tree; the best for many reads and long ranges",
+          "a memory-mapped B+tree; best for read-heavy loads and long ranges",
           List.of(DURABLE));
 
   /** Creates the backend; does nothing else. */

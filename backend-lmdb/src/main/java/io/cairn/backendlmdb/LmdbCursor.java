@@ -121,7 +121,7 @@ final class LmdbCursor implements Cursor {
 
   private void requireEntry() {
     view.requireOpen();
-    InvariantViolation.check(position == Position.ON_ENTRY, "a cursor is read on an entry");
+    InvariantViolation.check(position == Position.ON_ENTRY, "the cursor is positioned on an entry");
   }
 
   @Override

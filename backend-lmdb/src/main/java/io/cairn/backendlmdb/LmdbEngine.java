@@ -138,7 +138,8 @@ final class LmdbEngine implements StorageEngine {
   Dbi<MemorySegment> database(Table table) {
     Dbi<MemorySegment> database = environment.databases().get(table);
     if (database == null) {
-      throw new InvariantViolation("no table '" + table.name() + "' was named at the open");
+      throw new InvariantViolation(
+          "table '" + table.name() + "' was not declared when the engine was opened");
     }
     return database;
   }

@@ -180,7 +180,8 @@ final class LmdbEnvironment implements AutoCloseable {
     }
     if (!FreePages.include(data, pageBytes, there / pageBytes, needed / pageBytes)) {
       throw new StorageException.Damaged(
-          "'%s' has %d bytes of %d; restore the member from a backup or from the other members"
+          ("'%s' has %d bytes instead of %d; restore the member from a backup or from the "
+                  + "other members")
               .formatted(data, there, needed));
     }
   }

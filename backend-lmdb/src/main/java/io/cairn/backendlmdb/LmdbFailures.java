@@ -28,7 +28,7 @@ final class LmdbFailures {
   private static final int INCOMPATIBLE = -30784;
 
   /** Less than the largest single write of LMDB. */
-  private static final long SCRAPS_BYTES = 128 << 10;
+  private static final long NEARLY_FULL_BYTES = 128 << 10;
 
   private LmdbFailures() {}
 
@@ -42,13 +42,13 @@ final class LmdbFailures {
    * becomes full. Almost no space is left after such a write.
    */
   static int meaning(int result, long usableBytes) {
-    return result == IO_ERROR && usableBytes < SCRAPS_BYTES ? NO_SPACE : result;
+    return result == IO_ERROR && usableBytes < NEARLY_FULL_BYTES ? NO_SPACE : result;
   }
 
   /** Translates a failure of the backend's own file operations. */
   static StorageException of(IOException e, String what, Path directory) {
     String message = "cannot " + what + " in '" + directory + "': " + e.getMessage();
-    return usableBytes(directory) < SCRAPS_BYTES
+    return usableBytes(directory) < NEARLY_FULL_BYTES
         ? new StorageException.Full(message + "; free space on its file system, then restart", e)
         : new StorageException.Failed(message, e);
   }
@@ -70,11 +70,9 @@ final class LmdbFailures {
           new StorageException.Full(
               message + "; free space on its file system, then restart", cause);
       case FILE_TOO_LARGE ->
-          new StorageException.Full(
-              message + "; raise the limit on the size of files (ulimit -f)", cause);
+          new StorageException.Full(message + "; raise the file size limit (ulimit -f)", cause);
       case MAP_FULL ->
-          new StorageException.Full(
-              message + "; the address space for it is limited, see ulimit -v", cause);
+          new StorageException.Full(message + "; raise the address space limit (ulimit -v)", cause);
       case PAGE_NOTFOUND, CORRUPTED, INVALID ->
           new StorageException.Damaged(
               message + "; restore the member from a backup or from the other members", cause);
@@ -83,14 +81,14 @@ final class LmdbFailures {
               message + "; it was written by another version of LMDB", cause);
       case IO_ERROR ->
           new StorageException.Failed(
-              message + "; look at the medium, at quotas and at limits on files (ulimit -f)",
-              cause);
+              message + "; check the disk, its quotas and the file size limit (ulimit -f)", cause);
       case READERS_FULL ->
           new StorageException.Failed(
-              message + "; there are " + LmdbEnvironment.READERS_MAX + " views already", cause);
+              message + "; the limit of " + LmdbEnvironment.READERS_MAX + " open views is reached",
+              cause);
       case NO_MEMORY ->
           new StorageException.Failed(
-              message + "; memory or address space is limited, see ulimit -v", cause);
+              message + "; check the memory and the address space limit (ulimit -v)", cause);
       default -> new StorageException.Failed(message, cause);
     };
   }

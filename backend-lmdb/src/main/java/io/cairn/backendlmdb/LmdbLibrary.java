@@ -98,7 +98,7 @@ final class LmdbLibrary {
     String name = name();
     URL packed = LmdbLibrary.class.getClassLoader().getResource(PACKED + name);
     if (packed == null) {
-      throw new IOException("there is no library '" + name + "' among the natives of LMDB");
+      throw new IOException("LMDB's native libraries do not include '" + name + "'");
     }
     return NativeLibrary.unpacked(packed, nativeDirectory, "lmdb", name);
   }

@@ -39,7 +39,7 @@ final class MemoryEngine implements StorageEngine {
     for (Table table : tables) {
       int position = positions.size();
       InvariantViolation.check(
-          positions.putIfAbsent(table, position) == null, "the tables of an engine differ");
+          positions.putIfAbsent(table, position) == null, "the tables of an engine are distinct");
       published[position] = Tree.EMPTY;
     }
   }
@@ -118,7 +118,8 @@ final class MemoryEngine implements StorageEngine {
   static int position(Map<Table, Integer> positions, Table table) {
     Integer position = positions.get(table);
     if (position == null) {
-      throw new InvariantViolation("no table '" + table.name() + "' was named at the open");
+      throw new InvariantViolation(
+          "table '" + table.name() + "' was not declared when the engine was opened");
     }
     return position;
   }

@@ -67,7 +67,7 @@ abstract sealed class TreeCursor implements Cursor {
   private Node.Leaf present() {
     Node.Leaf present = leaf;
     if (present == null || ended) {
-      throw new InvariantViolation("a cursor is read while it stands on an entry");
+      throw new InvariantViolation("the cursor is not positioned on an entry");
     }
     return present;
   }

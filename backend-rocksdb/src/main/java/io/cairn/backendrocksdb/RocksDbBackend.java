@@ -18,7 +18,7 @@ public final class RocksDbBackend implements StorageBackend {
           NAME,
           PluginDescriptor.Kind.STORAGE,
           PluginDescriptor.SPI_VERSION,
-          "log-structured files, compressed; the best for many writes and little memory",
+          "compressed log-structured files; best for write-heavy loads and small memory",
           List.of(DURABLE));
 
   /** Creates the backend; does nothing else. */

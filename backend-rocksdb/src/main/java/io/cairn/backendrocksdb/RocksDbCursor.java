@@ -79,8 +79,7 @@ final class RocksDbCursor implements Cursor {
     try {
       iterator.status(); // An error also invalidates the iterator.
     } catch (RocksDBException e) {
-      throw RocksDbFailures.of(
-          "walk over table '" + table.name() + "'", view.engine().directory(), e);
+      throw RocksDbFailures.of("scan table '" + table.name() + "'", view.engine().directory(), e);
     }
     return false;
   }
@@ -115,7 +114,7 @@ final class RocksDbCursor implements Cursor {
 
   private void requireEntry() {
     view.requireOpen();
-    InvariantViolation.check(position == Position.ON_ENTRY, "a cursor is read on an entry");
+    InvariantViolation.check(position == Position.ON_ENTRY, "the cursor is positioned on an entry");
   }
 
   @Override

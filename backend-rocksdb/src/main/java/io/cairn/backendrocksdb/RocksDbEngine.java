@@ -296,7 +296,8 @@ final class RocksDbEngine implements StorageEngine {
     long needed = liveBytes + liveBytes / 4 + MERGE_RESERVE_BYTES;
     if (usableBytes < needed) {
       String message =
-          "reclaiming space in '%s' takes up to %d MiB for a while, and there are %d; free space on its file system first"
+          ("reclaiming space in '%s' temporarily needs up to %d MiB, but only %d MiB are "
+                  + "free; free space on its file system first")
               .formatted(directory, needed >> 20, usableBytes >> 20);
       throw new StorageException.Full(
           message, new FileSystemException(directory.toString(), null, "too little space"));
@@ -331,7 +332,8 @@ final class RocksDbEngine implements StorageEngine {
   ColumnFamilyHandle family(Table table) {
     ColumnFamilyHandle family = families.get(table);
     if (family == null) {
-      throw new InvariantViolation("no table '" + table.name() + "' was named at the open");
+      throw new InvariantViolation(
+          "table '" + table.name() + "' was not declared when the engine was opened");
     }
     return family;
   }

@@ -17,7 +17,7 @@ final class RocksDbFailures {
     if (status == null) {
       return new StorageException.Failed(message, e);
     }
-    if (status.getSubCode() == Status.SubCode.NoSpace || saysThatThereIsNoSpace(e)) {
+    if (status.getSubCode() == Status.SubCode.NoSpace || isOutOfSpace(e)) {
       return new StorageException.Full(
           message + "; free space on its file system, then restart", e);
     }
@@ -45,7 +45,7 @@ final class RocksDbFailures {
    * If an open fails because the disk is full, only the text says so; the same is true for every
    * exceeded quota.
    */
-  private static boolean saysThatThereIsNoSpace(RocksDBException e) {
+  private static boolean isOutOfSpace(RocksDBException e) {
     String text = String.valueOf(e.getMessage());
     return text.contains("No space left on device") || text.contains("Disk quota exceeded");
   }

@@ -42,9 +42,9 @@ final class RocksDbLookup {
   private final Slices slices = new Slices();
 
   /** The key at the iterator's position; its length is -1 past the last key. */
-  private final byte[] keyThere = new byte[256];
+  private final byte[] currentKey = new byte[256];
 
-  private int keyThereLength = -1;
+  private int currentKeyLength = -1;
 
   RocksDbLookup(RocksDB database, ColumnFamilyHandle family, ReadOptions reads) {
     this.database = database;
@@ -89,7 +89,7 @@ final class RocksDbLookup {
           nextSingleKeys = Math.min(2 * nextSingleKeys, SINGLE_KEYS_MAX);
         }
       }
-      if (compareWithThere(key) == 0) {
+      if (compareWithCurrent(key) == 0) {
         found.value(position, slices.value(iterator));
       }
     }
@@ -97,32 +97,32 @@ final class RocksDbLookup {
 
   /** Steps forward to a key; false if it is too far ahead, or behind. */
   private boolean stepTo(RocksIterator iterator, Bytes key) throws RocksDBException {
-    int compared = compareWithThere(key);
+    int compared = compareWithCurrent(key);
     for (int steps = 0; compared > 0 && steps < STEPS_MAX; steps++) {
       iterator.next();
       look(iterator);
-      compared = compareWithThere(key);
+      compared = compareWithCurrent(key);
     }
     return compared == 0;
   }
 
   private void look(RocksIterator iterator) throws RocksDBException {
     if (iterator.isValid()) {
-      keyThereLength = iterator.key(keyThere, 0, keyThere.length);
+      currentKeyLength = iterator.key(currentKey, 0, currentKey.length);
     } else {
-      keyThereLength = -1;
+      currentKeyLength = -1;
       iterator.status(); // An error also invalidates the iterator.
     }
   }
 
   /** Compares {@code key} with the iterator's current key, or with the end. */
-  private int compareWithThere(Bytes key) {
-    if (keyThereLength < 0) {
+  private int compareWithCurrent(Bytes key) {
+    if (currentKeyLength < 0) {
       return -1;
     }
     int from = key.offset();
     return Arrays.compareUnsigned(
-        key.array(), from, from + key.length(), keyThere, 0, keyThereLength);
+        key.array(), from, from + key.length(), currentKey, 0, currentKeyLength);
   }
 
   private byte @Nullable [] single(Bytes key) throws RocksDBException {

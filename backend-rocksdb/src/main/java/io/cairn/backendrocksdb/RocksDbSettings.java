@@ -179,7 +179,7 @@ final class RocksDbSettings implements AutoCloseable {
     properties.putAll(BY_NAME);
     ColumnFamilyOptions options = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
     if (options == null) {
-      throw new InvariantViolation("RocksDB does not know one of " + BY_NAME);
+      throw new InvariantViolation("RocksDB rejected one of the options " + BY_NAME);
     }
     return options;
   }

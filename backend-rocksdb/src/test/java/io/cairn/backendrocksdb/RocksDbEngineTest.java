@@ -376,7 +376,7 @@ final class RocksDbEngineTest {
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> RocksDbEngine.requireRoom(live, live, temporary))
         .isInstanceOf(StorageException.Full.class)
-        .hasMessageContaining("takes up to 1312 MiB for a while, and there are 1024");
+        .hasMessageContaining("needs up to 1312 MiB, but only 1024 MiB are free");
   }
 
   @Test

@@ -92,12 +92,12 @@ final class Checkpoints implements AutoCloseable {
    * Empties the log and truncates its file, unless a view needs it; there must be no concurrent
    * commit.
    */
-  void empty() throws SQLException {
+  void truncate() throws SQLException {
     run("TRUNCATE");
   }
 
   /** Copies the log into the file; commits may continue. */
-  void carry() throws SQLException {
+  void checkpoint() throws SQLException {
     run("PASSIVE");
   }
 

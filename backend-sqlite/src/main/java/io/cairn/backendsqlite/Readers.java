@@ -44,7 +44,7 @@ final class Readers implements AutoCloseable {
   private Session borrow() throws SQLException {
     synchronized (idle) {
       if (lent == SESSIONS_MAX) {
-        throw new SQLException("there are " + SESSIONS_MAX + " views already");
+        throw new SQLException("the limit of " + SESSIONS_MAX + " open views is reached");
       }
       lent++;
       if (!idle.isEmpty()) {

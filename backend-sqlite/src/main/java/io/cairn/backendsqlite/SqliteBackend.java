@@ -18,7 +18,7 @@ public final class SqliteBackend implements StorageBackend {
           NAME,
           PluginDescriptor.Kind.STORAGE,
           PluginDescriptor.SPI_VERSION,
-          "one file in the most widely read format there is; the easiest to look into",
+          "a single SQLite file; the easiest to inspect with other tools",
           List.of(DURABLE));
 
   /** Creates the backend; does nothing else. */

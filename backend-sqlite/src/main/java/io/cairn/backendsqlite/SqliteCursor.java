@@ -93,7 +93,7 @@ final class SqliteCursor implements Cursor {
     view.requireOpen();
     ResultSet present = rows;
     if (position != Position.ON_ENTRY || present == null) {
-      throw new InvariantViolation("a cursor is read on an entry");
+      throw new InvariantViolation("the cursor is not positioned on an entry");
     }
     try {
       return bytes(present, number);

@@ -99,7 +99,7 @@ final class SqliteEngine implements StorageEngine {
       return new SqliteView(this);
     } catch (SQLException e) {
       unpin();
-      throw SqliteFailures.of("take a view", directory(), e);
+      throw SqliteFailures.of("open a view", directory(), e);
     } catch (RuntimeException | Error e) {
       unpin();
       throw e;
@@ -211,11 +211,11 @@ final class SqliteEngine implements StorageEngine {
       for (long done = 0; done < free; done += PAGES_RECLAIMED_AT_ONCE) {
         reclaimSome();
       }
-      checkpoints.carry();
+      checkpoints.checkpoint();
       writes.lock();
       try {
         requireUsable();
-        checkpoints.empty();
+        checkpoints.truncate();
       } finally {
         writes.unlock();
       }
@@ -280,7 +280,8 @@ final class SqliteEngine implements StorageEngine {
 
   void requireKnown(Table table) {
     if (!tables.contains(table)) {
-      throw new InvariantViolation("no table '" + table.name() + "' was named at the open");
+      throw new InvariantViolation(
+          "table '" + table.name() + "' was not declared when the engine was opened");
     }
   }
 

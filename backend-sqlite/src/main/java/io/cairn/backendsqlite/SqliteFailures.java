@@ -39,9 +39,8 @@ final class SqliteFailures {
               message + "; restore the member from a backup or from the other members", e);
       case BUSY ->
           new StorageException.Failed(
-              message + "; another program has the file open, which must not be", e);
-      case IO_ERROR ->
-          new StorageException.Failed(message + "; look at the medium, and at quotas", e);
+              message + "; another program has the file open; close that program", e);
+      case IO_ERROR -> new StorageException.Failed(message + "; check the disk and its quotas", e);
       default -> new StorageException.Failed(message, e);
     };
   }

@@ -95,7 +95,8 @@ final class SqliteFile implements AutoCloseable {
     long id = session.numbers("PRAGMA application_id", 1)[0];
     if (id != APPLICATION_ID) {
       throw new StorageException.Damaged(
-          "'%s' is not a file of this backend: its application id is %x, not %x; restore the directory"
+          ("'%s' was not written by this backend: its application id is %x, not %x; restore"
+                  + " the directory")
               .formatted(directory.resolve(DATA), id, APPLICATION_ID));
     }
   }

@@ -90,7 +90,7 @@ final class SqliteView implements StorageView {
     try {
       engine.readers().end(session);
     } catch (SQLException e) {
-      throw SqliteFailures.of("end a view", engine.directory(), e);
+      throw SqliteFailures.of("close a view", engine.directory(), e);
     } finally {
       engine.unpin();
     }

@@ -103,7 +103,8 @@ final class SqliteWriter {
           statement.setBytes(parameter++, array(put.value()));
         }
         case Mutation.Delete delete -> statement.setBytes(parameter++, array(delete.key()));
-        case Mutation.DeleteRange _ -> throw new IllegalStateException("is in no run");
+        case Mutation.DeleteRange _ ->
+            throw new IllegalStateException("a range deletion cannot be batched");
       }
     }
     statement.executeUpdate();

@@ -33,7 +33,7 @@ import io.cairn.kernel.request.ReadBarrier;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.TimeoutClassifier;
 import io.cairn.kernel.request.TokenBarrier;
-import io.cairn.kernel.snapshot.StateTransfers;
+import io.cairn.kernel.snapshot.EngineSnapshots;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.watch.WatchFacade;
@@ -436,7 +436,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /** Snapshot transfers to and from other members. */
-  public StateTransfers transfers() {
+  public EngineSnapshots transfers() {
     return replica.transfers;
   }
 

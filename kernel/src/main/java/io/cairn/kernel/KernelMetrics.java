@@ -42,7 +42,7 @@ record KernelMetrics(
     lease.collect(sink);
     cluster.collect(sink);
     replica.compactor.collect(sink);
-    sink.gauge("etcd_debugging_auth_revision", "The current revision of auth store.")
+    sink.gauge("etcd_debugging_auth_revision", "The revision of the users and roles.")
         .add(callers.view().revision());
     collectMember(sink);
     collectProposals(sink);
@@ -53,14 +53,20 @@ record KernelMetrics(
   private void collectMember(MetricSink sink) {
     MemberStatus status = replica.memberStatus;
     String id = MemberIds.text(status.memberId());
-    sink.gauge("etcd_server_id", "Server or member ID in hexadecimal format. 1 for 'server_id'.")
+    sink.gauge(
+            "etcd_server_id", "Always 1; the label 'server_id' holds the member ID in hexadecimal.")
         .add(1, "server_id", id);
-    sink.gauge("etcd_server_version", "Which version is running. 1 for 'server_version' label.")
+    sink.gauge(
+            "etcd_server_version",
+            "Always 1; the label 'server_version' holds the etcd version that this member "
+                + "reports.")
         .add(1, "server_version", ApiVersion.SERVER);
     String clusterVersion = replica.members.membership().clusterVersion();
     MetricSink.Values cluster =
         sink.gauge(
-            "etcd_cluster_version", "Which version is running. 1 for 'cluster_version' label.");
+            "etcd_cluster_version",
+            "Always 1; the label 'cluster_version' holds the version that the members "
+                + "agreed on.");
     if (!clusterVersion.isEmpty()) {
       // Omit the patch version, which is always 0.
       cluster.add(
@@ -69,27 +75,29 @@ record KernelMetrics(
     gauge(
         sink,
         "etcd_server_has_leader",
-        "Whether or not a leader exists. 1 is existence, 0 is not.",
+        "1 if this member knows a leader, otherwise 0.",
         status.leadership().leader() != 0);
     gauge(
         sink,
         "etcd_server_is_leader",
-        "Whether or not this member is a leader. 1 if is, 0 otherwise.",
+        "1 if this member is the leader, otherwise 0.",
         status.leadership().self());
     gauge(
         sink,
         "etcd_server_is_learner",
-        "Whether or not this member is a learner. 1 if is, 0 otherwise.",
+        "1 if this member is a learner, otherwise 0.",
         status.isLearner());
-    sink.counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.")
+    sink.counter(
+            "etcd_server_leader_changes_seen_total",
+            "Times that this member has learned of a new leader.")
         .add(status.leaderChanges());
     gauge(
         sink,
         "etcd_server_snapshot_apply_in_progress_total",
-        "1 if the server is applying the incoming snapshot. 0 if none.",
+        "1 while this member installs a snapshot from the leader, otherwise 0.",
         replica.transfers.isReceiving());
     MetricSink.Values alarms =
-        sink.gauge("etcd_debugging_server_alarms", "Alarms for every member in cluster.");
+        sink.gauge("etcd_debugging_server_alarms", "Active alarms, by member and type.");
     for (Alarm alarm : replica.alarms.list(Alarm.Kind.NONE)) {
       alarms.add(
           1, "alarm_type", alarm.kind().name(), "server_id", MemberIds.text(alarm.memberId()));
@@ -100,11 +108,11 @@ record KernelMetrics(
     ConsensusStatus status = consensus.status();
     sink.gauge(
             "etcd_server_proposals_committed_total",
-            "The total number of consensus proposals committed.")
+            "The index of the last log entry that this member knows to be committed.")
         .add(status.committedIndex());
     sink.gauge(
             "etcd_server_proposals_applied_total",
-            "The total number of consensus proposals applied.")
+            "The index of the last log entry that this member has applied.")
         .add(replica.statePublisher.state().appliedIndex());
   }
 
@@ -112,41 +120,46 @@ record KernelMetrics(
     StorageSize size = replica.flush.engine().size();
     sink.gauge(
             "etcd_mvcc_db_total_size_in_bytes",
-            "Total size of the underlying database physically allocated in bytes.")
+            "Bytes that the storage engine occupies, including free space.")
         .add(size.allocatedBytes());
     sink.gauge(
             "etcd_mvcc_db_total_size_in_use_in_bytes",
-            "Total size of the underlying database logically in use in bytes.")
+            "Bytes that the storage engine occupies, excluding free space.")
         .add(size.inUseBytes());
-    sink.gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.")
+    sink.gauge(
+            "etcd_server_quota_backend_bytes",
+            "The storage size in bytes above which writes are refused.")
         .add(options.effectiveQuotaBytes());
-    MetricSink.Values caches = sink.gauge("cairn_cache_bytes", "The memory of cached records.");
+    MetricSink.Values caches = sink.gauge("cairn_cache_bytes", "Memory used by cached records.");
     caches.add(replica.cache.bytes(), "cache", "value");
     caches.add(replica.secondaryCache.bytes(), "cache", "secondary");
     State state;
     try (StateView view = StateView.pin(replica.statePublisher)) {
       state = view.state();
-      sink.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.")
+      sink.gauge("etcd_debugging_mvcc_keys_total", "Keys that exist at the current revision.")
           .add(view.keys().count(KeyRange.ALL, IndexReader.LATEST));
     }
-    sink.gauge("etcd_debugging_mvcc_current_revision", "The current revision of store.")
+    sink.gauge(
+            "etcd_debugging_mvcc_current_revision",
+            "The newest revision that this member has applied.")
         .add(state.revision());
     sink.gauge(
-            "etcd_debugging_mvcc_compact_revision", "The revision of the last compaction in store.")
+            "etcd_debugging_mvcc_compact_revision",
+            "The revision below which history has been compacted.")
         .add(state.compactRevision());
   }
 
   private void collectWatches(MetricSink sink) {
     WatchStats stats = watch.stats();
-    sink.gauge("etcd_debugging_mvcc_watch_stream_total", "Total number of watch streams.")
+    sink.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.")
         .add(stats.streams());
-    sink.gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.")
+    sink.gauge("etcd_debugging_mvcc_watcher_total", "Watchers on all open streams.")
         .add(stats.watchers());
-    sink.gauge("etcd_debugging_mvcc_slow_watcher_total", "Total number of unsynced slow watchers.")
-        .add(stats.slowWatchers());
     sink.gauge(
-            "etcd_debugging_mvcc_pending_events_total",
-            "Total number of pending events to be sent.")
+            "etcd_debugging_mvcc_slow_watcher_total",
+            "Watchers that are catching up with the current revision.")
+        .add(stats.slowWatchers());
+    sink.gauge("etcd_debugging_mvcc_pending_events_total", "Events that are queued for watchers.")
         .add(stats.pendingRevisions());
   }
 

@@ -18,7 +18,7 @@ import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.SecondaryCache;
 import io.cairn.kernel.records.ValueCache;
 import io.cairn.kernel.request.MemberStatus;
-import io.cairn.kernel.snapshot.StateTransfers;
+import io.cairn.kernel.snapshot.EngineSnapshots;
 import io.cairn.kernel.state.AppliedCompaction;
 import io.cairn.kernel.state.CachePreload;
 import io.cairn.kernel.state.EngineFlusher;
@@ -51,7 +51,7 @@ final class Replica implements AutoCloseable {
   final ReadLanes readLanes;
   final EngineFlusher flush;
   final Compactor compactor;
-  final StateTransfers transfers;
+  final EngineSnapshots transfers;
   final ReplicatedState machine;
   final Lane background;
   final ProposalTraces traces;
@@ -140,7 +140,7 @@ final class Replica implements AutoCloseable {
             recovered.compactRevision());
     this.retirement = new StoreRetirement(scheduler, background);
     this.transfers =
-        new StateTransfers(
+        new EngineSnapshots(
             options.clusterId(),
             options.memberId(),
             statePublisher,

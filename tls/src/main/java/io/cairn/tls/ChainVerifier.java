@@ -176,8 +176,8 @@ final class ChainVerifier {
     boolean isCa = issuer.isCa() || (isRoot && issuer.x509().getVersion() < 3);
     if (!isCa || !issuer.maySignCertificates()) {
       throw Refusals.of(
-          "x509: certificate is not authorized to sign other certificates: %s lacks %s; reissue it"
-              + " with that",
+          "x509: certificate is not authorized to sign other certificates: %s lacks %s; "
+              + "reissue the certificate to include it",
           issuer, isCa ? "the key usage keyCertSign" : "the basic constraint CA:TRUE");
     }
     if (!issuer.permitsIntermediates(chain.size() - 1)) {
@@ -211,8 +211,8 @@ final class ChainVerifier {
   private void checkUsage(ParsedCertificate certificate) throws CertificateException {
     if (!certificate.permits(usage.purpose)) {
       throw Refusals.of(
-          "x509: certificate specifies an incompatible key usage: %s lacks the extended key usage"
-              + " %s; reissue it with that",
+          "x509: certificate specifies an incompatible key usage: %s lacks the extended "
+              + "key usage %s; reissue the certificate to include it",
           certificate, usage.label);
     }
   }

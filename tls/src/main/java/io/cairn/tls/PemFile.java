@@ -132,7 +132,7 @@ record PemFile(Path path, String content) {
         }
         case PEMEncryptedKeyPair _, PKCS8EncryptedPrivateKeyInfo _ -> {
           if (password == null) {
-            throw unusable("the key is encrypted, and no file with its password is given", null);
+            throw unusable("the key is encrypted, but no password file is configured", null);
           }
           return decrypt(each, password);
         }

@@ -4,7 +4,7 @@ package io.cairn.tls;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
@@ -24,7 +24,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 
 /** Provides TLS from the PEM files in the server's options, and reloads them when they change. */
 @Singleton
@@ -33,18 +32,19 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
 
   private final TlsOptions options;
   private final Scheduler scheduler;
+  private final LazyLane lane;
   private final EventLog log;
   private final TrustedCas systemCas = new SystemCas(System.getenv());
 
-  // Both fields are guarded by this. Each role is opened once, so that its files are checked once.
+  // Guarded by this. Each role is opened once, so that its files are checked once.
   private final Map<Role, ReloadingEngines> opened = new EnumMap<>(Role.class);
-  private @Nullable Lane lane;
 
   /** A provider that has not read any file yet. */
   @Inject
   public PemTlsProvider(TlsOptions options, Scheduler scheduler, EventLog log) {
     this.options = options;
     this.scheduler = scheduler;
+    this.lane = new LazyLane(scheduler, "tls-files");
     this.log = log;
   }
 
@@ -59,12 +59,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     if (factory.credentials().orElse(null) instanceof Credentials.Generated generated) {
       generate(generated);
     }
-    Lane present = lane;
-    if (present == null) {
-      present = scheduler.lane("tls-files");
-      lane = present;
-    }
-    ReloadingEngines engines = ReloadingEngines.open(factory, scheduler, present, log);
+    ReloadingEngines engines = ReloadingEngines.open(factory, scheduler, lane.get(), log);
     opened.put(role, engines);
     return engines;
   }
@@ -79,10 +74,9 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
 
   @Override
   public synchronized void refresh() {
-    Lane present = lane;
-    if (present != null) {
+    if (lane.isCreated()) {
       List<ReloadingEngines> all = List.copyOf(opened.values());
-      present.execute(() -> all.forEach(ReloadingEngines::refresh));
+      lane.execute(() -> all.forEach(ReloadingEngines::refresh));
     }
   }
 
@@ -91,7 +85,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     MetricSink.Values left =
         sink.gauge(
             "cairn_tls_certificate_days_left",
-            "Days until the certificate of this member expires; negative when it has.");
+            "Days until this member's certificate expires; negative after it has expired.");
     opened.forEach((role, engines) ->
         engines
             .validUntil()

@@ -121,7 +121,8 @@ final class ReloadingEngines implements TlsEngines {
   private void warnIfExpired() {
     if (validUntil().filter(end -> end.isBefore(Instant.now())).isPresent()) {
       log.warn(
-          "the certificate of this member has expired; renew it, because others refuse it",
+          "the certificate of this member has expired; renew it, because clients and peers"
+              + " reject it",
           describe());
     }
   }

@@ -65,7 +65,7 @@ final class PemFileTest {
     assertThatThrownBy(() -> key.privateKey(null))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(name + ".key")
-        .hasMessageContaining("no file with its password is given");
+        .hasMessageContaining("no password file is configured");
   }
 
   /** Both as editors of Windows save them: with a byte-order mark and their line ends. */

@@ -14,7 +14,7 @@ final class Digests {
     try {
       return MessageDigest.getInstance("SHA-256").digest(data);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("the Java runtime does not provide SHA-256", e);
     }
   }
 
@@ -25,7 +25,7 @@ final class Digests {
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return mac;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has HMAC with SHA-256", e);
+      throw new IllegalStateException("the Java runtime does not provide HMAC with SHA-256", e);
     }
   }
 }

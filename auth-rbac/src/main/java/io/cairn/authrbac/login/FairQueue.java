@@ -2,7 +2,7 @@
 package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.login.ClientLoad.Client;
-import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs slow work for unauthenticated clients, on a lane that is created on first use. The queue is
@@ -59,7 +58,7 @@ final class FairQueue<V> {
   private record Waiter<V>(
       Run<V> run, Caller.Call call, Client client, long bytes, CompletableFuture<V> result) {}
 
-  private final Supplier<Lane> newLane;
+  private final LazyLane lane;
   private final TimeSource time;
   private final long bytesMax;
 
@@ -71,10 +70,9 @@ final class FairQueue<V> {
   private long sweptNanos;
   private boolean isScheduled;
   private boolean takesOldest;
-  private @Nullable Lane lane;
 
-  FairQueue(Supplier<Lane> newLane, TimeSource time, long bytesMax) {
-    this.newLane = newLane;
+  FairQueue(LazyLane lane, TimeSource time, long bytesMax) {
+    this.lane = lane;
     this.time = time;
     this.bytesMax = bytesMax;
     this.sweptNanos = time.nanos();
@@ -114,16 +112,13 @@ final class FairQueue<V> {
   }
 
   private void schedule() {
-    Lane target;
     synchronized (this) {
       if (isScheduled || waiters.isEmpty()) {
         return;
       }
       isScheduled = true;
-      target = lane == null ? newLane.get() : lane;
-      lane = target;
     }
-    target.execute(this::runNext);
+    lane.execute(this::runNext);
   }
 
   private void runNext() {

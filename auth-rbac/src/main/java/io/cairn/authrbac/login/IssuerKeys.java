@@ -4,6 +4,7 @@ package io.cairn.authrbac.login;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -90,7 +91,7 @@ final class IssuerKeys {
     this.tls = tls;
     this.time = time;
     this.log = log;
-    this.queue = new FairQueue<>(() -> scheduler.lane("issuer-keys"), time, bytesMax);
+    this.queue = new FairQueue<>(new LazyLane(scheduler, "issuer-keys"), time, bytesMax);
     long longAgo = time.nanos() - USABLE_NANOS;
     this.latest = new KeySet(List.of(), 0, longAgo, longAgo);
   }

@@ -7,6 +7,7 @@ import io.cairn.authrbac.login.TokenRefusal.Why;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -64,7 +65,7 @@ final class IssuerTokens {
   private final boolean refusesOthers;
   private final IssuerKeys keys;
   private final TimeSource time;
-  private final Verifier<Verified> verifier;
+  private final TokenVerifier<Verified> verifier;
 
   IssuerTokens(
       IssuerOptions options,
@@ -80,8 +81,8 @@ final class IssuerTokens {
     this.keys = new IssuerKeys(options, tls, memory.issuerKeyQueue(), scheduler, time, log);
     this.time = time;
     this.verifier =
-        new Verifier<>(
-            new FairQueue<>(() -> scheduler.lane("issuer-tokens"), time, queueBytes),
+        new TokenVerifier<>(
+            new FairQueue<>(new LazyLane(scheduler, "issuer-tokens"), time, queueBytes),
             time::wallMillis,
             memory.issuerTokens() - queueBytes);
   }

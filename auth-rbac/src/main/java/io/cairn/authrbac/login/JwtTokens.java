@@ -42,15 +42,16 @@ final class JwtTokens implements Tokens {
 
   private final LoginOptions.TokenKind.Jwt options;
   private final TimeSource time;
-  private final Verifier<Identity> verifier;
+  private final TokenVerifier<Identity> verifier;
 
   JwtTokens(
       LoginOptions.TokenKind.Jwt options, long bytesMax, Scheduler scheduler, TimeSource time) {
     this.options = options;
     this.time = time;
     this.verifier =
-        new Verifier<>(
-            new FairQueue<>(() -> scheduler.lane("tokens"), time, bytesMax / 3),
+        new TokenVerifier<>(
+            new FairQueue<>(
+                new io.cairn.spi.environment.LazyLane(scheduler, "tokens"), time, bytesMax / 3),
             time::wallMillis,
             bytesMax - bytesMax / 3);
   }

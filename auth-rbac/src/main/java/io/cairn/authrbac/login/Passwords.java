@@ -4,6 +4,7 @@ package io.cairn.authrbac.login;
 import io.cairn.authrbac.login.ExpiringCache.Entry;
 import io.cairn.authrbac.login.FairQueue.Job;
 import io.cairn.spi.auth.UserRecord;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -43,7 +44,7 @@ final class Passwords {
   /** The result of a job is the new hash, or an empty string for a successful check. */
   private final FairQueue<String> queue;
 
-  private final Verifier<String> verifier;
+  private final TokenVerifier<String> verifier;
 
   // Incremented by any thread; gives each new hash a separate job, and so a separate salt.
   private final AtomicLong hashes = new AtomicLong();
@@ -58,8 +59,9 @@ final class Passwords {
     this.cost = options.bcryptCost();
     this.time = time;
     LoginMemory memory = LoginMemory.of(options);
-    this.queue = new FairQueue<>(() -> scheduler.lane("passwords"), time, memory.passwordQueue());
-    this.verifier = new Verifier<>(queue, this::millis, memory.passwordCache());
+    this.queue =
+        new FairQueue<>(new LazyLane(scheduler, "passwords"), time, memory.passwordQueue());
+    this.verifier = new TokenVerifier<>(queue, this::millis, memory.passwordCache());
     byte[] key = new byte[32];
     this.random.nextBytes(key);
     this.fingerprints = Digests.keyedBy(key);
@@ -71,7 +73,7 @@ final class Passwords {
    */
   void prepare() {
     var _ =
-        queue.submit(Caller.LOCAL, new Job<>("", "", 0, () -> hashNothing(LoginOptions.COST_MIN)));
+        queue.submit(Caller.LOCAL, new Job<>("", "", 0, () -> hashDummy(LoginOptions.COST_MIN)));
   }
 
   /** Hashes a new password, which may be empty. */
@@ -123,12 +125,12 @@ final class Passwords {
       return OpenBSDBCrypt.checkPassword(stored, password.getBytes(StandardCharsets.UTF_8));
     } catch (RuntimeException e) {
       // The hash is empty, or came from a backup and is not bcrypt. The exception types vary.
-      var _ = hashNothing(cost);
+      var _ = hashDummy(cost);
       return false;
     }
   }
 
-  private static String hashNothing(int cost) {
+  private static String hashDummy(int cost) {
     return OpenBSDBCrypt.generate("2a", new byte[0], new byte[SALT_BYTES], cost);
   }
 

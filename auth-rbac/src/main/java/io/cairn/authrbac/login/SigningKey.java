@@ -82,7 +82,7 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
     }
     Key own = fitting(method, converter.getPublicKey(publicOf(secret)));
     if (open != null && !converter.getPublicKey(open).equals(own)) {
-      throw new IllegalArgumentException("pub-key and priv-key do not belong together");
+      throw new IllegalArgumentException("pub-key does not match priv-key");
     }
     return new SigningKey(method, Optional.of(converter.getPrivateKey(secret)), own);
   }
@@ -95,7 +95,7 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
         };
     if (!key.getAlgorithm().equals(wanted) && !key.getAlgorithm().equals("Ed25519")) {
       throw new IllegalArgumentException(
-          method + " needs a key for " + wanted + ", not for " + key.getAlgorithm());
+          method + " needs a key of type " + wanted + ", not " + key.getAlgorithm());
     }
     // RFC 7518, section 3.4: each method requires one curve. With another, every login would fail.
     if (key instanceof ECPublicKey ec) {
@@ -103,7 +103,8 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
       int needed = method.equals("ES512") ? 521 : Integer.parseInt(method.substring(2));
       if (bits != needed) {
         throw new IllegalArgumentException(
-            "%s needs a key of the curve P-%d, not one of %d bits".formatted(method, needed, bits));
+            "%s needs a key on the curve P-%d, not a key of %d bits"
+                .formatted(method, needed, bits));
       }
     }
     return key;
@@ -124,7 +125,8 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
         }
       }
     }
-    throw new IllegalArgumentException("no unencrypted PEM key of the right kind in " + file);
+    throw new IllegalArgumentException(
+        "no unencrypted PEM key of the required type was found in " + file);
   }
 
   private static @Nullable PrivateKeyInfo privateKey(Object entry) {

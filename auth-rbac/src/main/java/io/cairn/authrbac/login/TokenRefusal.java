@@ -13,7 +13,7 @@ final class TokenRefusal extends RuntimeException {
   /** The reasons. The log has a separate rate limit for each. */
   enum Why {
     MALFORMED("the token is not a well-formed JSON Web Token with an accepted algorithm"),
-    NO_TOKENS("this member accepts no tokens of its own, because --auth-token is empty"),
+    NO_TOKENS("this member issues and accepts no tokens, because --auth-token is empty"),
     UNKNOWN(
         "this member does not know the token; it may have expired, or the member has restarted"),
     REVOKED("the token's user has been deleted or has another password"),

@@ -151,7 +151,8 @@ public final class RbacAccess implements AccessControl {
           AuthRequest.UserList _,
           AuthRequest.RoleGet _,
           AuthRequest.RoleList _ ->
-          throw new IllegalArgumentException("'" + command + "' changes nothing: ask the view");
+          throw new IllegalArgumentException(
+              "'" + command + "' is read-only and cannot be applied");
     };
   }
 

@@ -4,6 +4,7 @@ package io.cairn.authrbac.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.authrbac.login.FairQueue.Job;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
@@ -46,7 +47,7 @@ final class FairQueueTest {
 
   private final Surroundings surroundings = new Surroundings();
   private final FairQueue<String> queue =
-      new FairQueue<>(() -> surroundings.lane("test"), surroundings, BYTES_MAX);
+      new FairQueue<>(new LazyLane(surroundings, "test"), surroundings, BYTES_MAX);
   private int failures;
 
   @BeforeEach

@@ -242,9 +242,9 @@ final class JwtTokensTest {
     assertThatThrownBy(() -> SigningKey.read("ES256", Optional.empty(), Optional.of(ec)))
         .hasMessage("ES256 needs a key of the curve P-256, not one of 384 bits");
     assertThatThrownBy(() -> SigningKey.read("RS256", Optional.of(other), Optional.of(rsa)))
-        .hasMessage("pub-key and priv-key do not belong together");
+        .hasMessage("pub-key does not match priv-key");
     assertThatThrownBy(() -> SigningKey.read("RS256", Optional.empty(), Optional.of(other)))
-        .hasMessageContaining("no unencrypted PEM key of the right kind in " + other);
+        .hasMessageContaining("no unencrypted PEM key of the required type was found in " + other);
     assertThatThrownBy(() -> SigningKey.read("none", Optional.empty(), Optional.of(rsa)))
         .hasMessageContaining("sign-method must be one of [RS256,");
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
+import io.cairn.spi.text.JsonString;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -95,24 +96,6 @@ final class ReportJson {
   }
 
   private void string(String value) {
-    text.append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '"' -> text.append("\\\"");
-        case '\\' -> text.append("\\\\");
-        case '\n' -> text.append("\\n");
-        case '\t' -> text.append("\\t");
-        default -> {
-          // Lone surrogates too: they have no form in UTF-8.
-          if (c < 0x20 || Character.isSurrogate(c)) {
-            text.append(String.format("\\u%04x", (int) c));
-          } else {
-            text.append(c);
-          }
-        }
-      }
-    }
-    text.append('"');
+    text.append(JsonString.quote(value));
   }
 }

@@ -142,7 +142,7 @@ final class CoreState {
   void enterTerm(long newTerm, long newVote) {
     InvariantViolation.check(newTerm >= term, "terms never decrease");
     InvariantViolation.check(
-        newTerm > term || vote == 0 || vote == newVote, "one vote per term at most");
+        newTerm > term || vote == 0 || vote == newVote, "a member votes at most once per term");
     if (newTerm != term) {
       verified = 0;
       accepted = 0;

@@ -34,7 +34,7 @@ public enum EntryKind {
       case 1 -> COMMAND;
       case 2 -> CONFIGURATION;
       case 3 -> BINDING;
-      default -> throw new IllegalArgumentException("no entry kind has code " + code);
+      default -> throw new IllegalArgumentException("unknown entry kind " + code);
     };
   }
 }

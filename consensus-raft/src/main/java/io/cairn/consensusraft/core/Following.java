@@ -46,10 +46,11 @@ final class Following {
     follow(leader);
     // A leader sends at most the commit index that this member has acknowledged. If the log ends
     // before that, this member has lost entries that it promised to keep, and must stop.
-    InvariantViolation.check(
-        heartbeat.commit() <= state.log.last(),
-        "a leader counts on entries that are lost here: the data directory is an older copy of"
-            + " itself; remove the member, then add it again with an empty one");
+    if (heartbeat.commit() > state.log.last()) {
+      throw new InvariantViolation(
+          "this member has lost entries that it acknowledged to the leader: its data directory is"
+              + " an older copy; remove the member, then add it again with an empty directory");
+    }
     state.commitTo(heartbeat.commit());
     state.out.send(new Message.HeartbeatResponse(state.header(leader), heartbeat.round()));
   }
@@ -110,9 +111,9 @@ final class Following {
 
   /** Accepts the sender as the leader of this term and restarts the election timer. */
   private void follow(long leader) {
-    InvariantViolation.check(!(state.role instanceof Leader), "one leader per term at most");
+    InvariantViolation.check(!(state.role instanceof Leader), "a term has at most one leader");
     InvariantViolation.check(
-        state.leader == 0 || state.leader == leader, "two leaders in one term");
+        state.leader == 0 || state.leader == leader, "a term has at most one leader");
     if (state.role instanceof Follower) {
       state.learnLeader(leader);
       state.electionElapsed = 0;

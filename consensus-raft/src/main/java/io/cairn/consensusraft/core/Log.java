@@ -118,7 +118,8 @@ final class Log {
   private Entry find(long index) {
     Entry entry = index > base && index <= last ? ring[slot(index)] : null;
     if (entry == null) {
-      throw new InvariantViolation("entry " + index + " outside (" + base + ", " + last + "]");
+      throw new InvariantViolation(
+          "entry " + index + " is outside the log (" + base + ", " + last + "]");
     }
     return entry;
   }
@@ -129,7 +130,8 @@ final class Log {
   }
 
   void append(Entry entry) {
-    InvariantViolation.check(entry.index() == last + 1, "an entry must follow the last one");
+    InvariantViolation.check(
+        entry.index() == last + 1, "an appended entry directly follows the last one");
     if (last - base == ring.length) {
       grow();
     }

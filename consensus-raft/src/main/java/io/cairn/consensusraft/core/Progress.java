@@ -108,7 +108,9 @@ final class Progress {
           next = lastIndex + 1;
         }
       }
-      case SNAPSHOT -> throw new IllegalStateException("appends do not go to a snapshot receiver");
+      case SNAPSHOT ->
+          throw new IllegalStateException(
+              "cannot send entries to a member that is receiving a snapshot");
     }
   }
 

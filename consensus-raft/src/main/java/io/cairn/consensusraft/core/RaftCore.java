@@ -40,8 +40,7 @@ public final class RaftCore {
    */
   public static RaftCore start(Recovered recovered, Settings settings, Rng rng) {
     InvariantViolation.check(
-        recovered.cut() <= recovered.applied(),
-        "stable storage must reach back to the applied index");
+        recovered.cut() <= recovered.applied(), "the log reaches back to the applied index");
     Log log = new Log(recovered.applied(), recovered.appliedTerm(), recovered.cut());
     recovered.entries().forEach(log::append);
     log.allPersisted();
@@ -112,7 +111,7 @@ public final class RaftCore {
       }
       case Input.LogCut cut -> {
         InvariantViolation.check(
-            cut.index() <= state.applied, "only applied entries may be compacted");
+            cut.index() <= state.applied, "only applied entries are compacted");
         state.log.cutTo(cut.index());
       }
     }
@@ -242,7 +241,7 @@ public final class RaftCore {
 
   private void applied(long index) {
     InvariantViolation.check(
-        index <= state.handedOut, "only entries that were handed out can be applied");
+        index <= state.handedOut, "only entries that were handed out are applied");
     for (long i = state.applied + 1; i <= index; i++) {
       state.applyingBytes -= state.log.entry(i).weight();
     }
@@ -269,7 +268,7 @@ public final class RaftCore {
     applied(change.index());
     InvariantViolation.check(
         state.configuration.votersChanged(change.configuration()) <= 1,
-        "two quorums intersect only if one voter changes at a time");
+        "a configuration change adds or removes at most one voter");
     state.configuration = change.configuration();
     if (state.role instanceof Leader leader) {
       replication.followConfiguration(leader, true);

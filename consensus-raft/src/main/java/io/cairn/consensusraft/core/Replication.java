@@ -131,7 +131,8 @@ final class Replication {
       return;
     }
     InvariantViolation.check(
-        accepted.match() <= state.log.last(), "no follower has more than the leader's log");
+        accepted.match() <= state.log.last(),
+        "no follower acknowledges entries beyond the leader's log");
     progress.active = true;
     progress.accepted(accepted.match(), Math.min(state.log.cut(), state.log.base()));
     transferIfCaughtUp(leader, progress);

@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 public final class IncarnationGuard {
   /** The message with which a member stops after its peers refused its directory. */
   public static String refused(long self) {
-    return ("the cluster knows this member with another data directory, or with a later state of"
-            + " this one, so it cannot go on with this directory; remove it with 'etcdctl member"
-            + " remove %1$x', then add it again, and start it with an empty directory and"
-            + " --initial-cluster-state existing")
+    return ("the cluster knows this member with another data directory, or with a later state "
+            + "of this one, so this directory cannot be used; remove it with 'etcdctl member "
+            + "remove %1$x', then add it again, and start it with an empty directory and "
+            + "--initial-cluster-state existing")
         .formatted(self);
   }
 
@@ -39,10 +39,10 @@ public final class IncarnationGuard {
    * After this many ticks without effect, a binding is proposed again: a leader that is
    * transferring leadership, or that has too many proposals, does not append it.
    */
-  private static final int PROPOSED_AGAIN_TICKS = 20;
+  private static final int RETRY_TICKS = 20;
 
   /** The pause after a slow write of the records, as a multiple of its duration. */
-  private static final int RESTS = 4;
+  private static final int PAUSE_FACTOR = 4;
 
   private record Proposed(long term, long tick) {}
 
@@ -64,7 +64,7 @@ public final class IncarnationGuard {
   private int slowTicks;
 
   /** The tick before which the records are not written again. */
-  private long restsUntil;
+  private long pausedUntil;
 
   /** Members that refuse connections from this one. */
   private final TreeSet<Long> refusing = new TreeSet<>();
@@ -89,7 +89,7 @@ public final class IncarnationGuard {
     Configuration members = core.configuration();
     records.know(members);
     if (!refusing.isEmpty()) {
-      endIfRefused(); // A member that refuses may turn out to belong to the cluster.
+      exitIfRefused(); // A member that refuses may turn out to belong to the cluster.
     }
     if (members.members().size() <= 1) {
       return;
@@ -115,10 +115,10 @@ public final class IncarnationGuard {
       return;
     }
     if (slowTicks > 0) {
-      restsUntil = ticks + (long) RESTS * slowTicks;
+      pausedUntil = ticks + (long) PAUSE_FACTOR * slowTicks;
       slowTicks = 0;
     }
-    if (ticks >= restsUntil && records.hasChanged()) {
+    if (ticks >= pausedUntil && records.hasChanged()) {
       isSaving.set(true);
       lane.get()
           .execute(() -> {
@@ -129,7 +129,7 @@ public final class IncarnationGuard {
   }
 
   /** A member has accepted a connection from this one. */
-  public void welcomedBy(long member) {
+  public void acceptedBy(long member) {
     refusing.remove(member);
   }
 
@@ -147,11 +147,11 @@ public final class IncarnationGuard {
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {
       refusing.add(member);
-      endIfRefused();
+      exitIfRefused();
     }
   }
 
-  private void endIfRefused() {
+  private void exitIfRefused() {
     Configuration others = core.configuration().without(core.self());
     boolean isProven = refusing.stream().anyMatch(member -> others.find(member) != null);
     if (isProven || refusing.size() * 2 > others.members().size() || !hasFoundItsCluster()) {
@@ -170,7 +170,7 @@ public final class IncarnationGuard {
         && heartbeat.commit() > core.lastIndex()
         && core.configuration().find(heartbeat.header().from()) != null) {
       end(
-          "member %x counts on entry %d, but the log ends at entry %d"
+          "member %x holds an acknowledgement of entry %d, but the log ends at entry %d"
               .formatted(heartbeat.header().from(), heartbeat.commit(), core.lastIndex()));
     }
   }
@@ -192,8 +192,7 @@ public final class IncarnationGuard {
 
   private void bind(Configuration.Member member, long term, List<Input> inputs) {
     Proposed last = proposed.get(member.id());
-    boolean isPending =
-        last != null && last.term == term && ticks - last.tick < PROPOSED_AGAIN_TICKS;
+    boolean isPending = last != null && last.term == term && ticks - last.tick < RETRY_TICKS;
     if (member.incarnation() != 0 || isPending) {
       return;
     }

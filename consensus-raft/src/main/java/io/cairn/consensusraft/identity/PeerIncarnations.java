@@ -77,7 +77,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   private final TreeMap<Long, Long> runs;
 
   /** Runs of members in {@link #seen} that were found to have lost data. */
-  private final TreeMap<Long, Sender> forgetful = new TreeMap<>();
+  private final TreeMap<Long, Sender> runsWithLoss = new TreeMap<>();
 
   /** The restart count with which messages of each member were last accepted; guarded likewise. */
   private final TreeMap<Long, Long> heard = new TreeMap<>();
@@ -248,7 +248,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       long first = unknownMembers.getFirst();
       long forgotten = first == newest ? unknownMembers.getLast() : first;
       seen.remove(forgotten);
-      forgetful.remove(forgotten);
+      runsWithLoss.remove(forgotten);
       heard.remove(forgotten);
     }
   }
@@ -269,7 +269,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       if (known != null
           && known.acknowledgedBoot < sender.boot()
           && sender.recoveredIndex() < known.acknowledged) {
-        reportForgetful(sender, known);
+        reportLoss(sender, known);
         return false;
       }
       if (known != null) {
@@ -341,8 +341,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return known == null ? 0 : known.incarnation();
   }
 
-  private void reportForgetful(Sender sender, Seen known) {
-    if (!sender.equals(forgetful.put(sender.id(), sender))) {
+  private void reportLoss(Sender sender, Seen known) {
+    if (!sender.equals(runsWithLoss.put(sender.id(), sender))) {
       events.error(
           "a member has lost entries that it had acknowledged and is ignored;"
               + " remove it, then add it again",

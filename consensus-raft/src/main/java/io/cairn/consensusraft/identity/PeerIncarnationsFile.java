@@ -76,7 +76,8 @@ public final class PeerIncarnationsFile {
     }
     int version = in.getInt();
     if (version != VERSION) {
-      throw new IOException("'" + path() + "' is of version " + version + ", wanted " + VERSION);
+      throw new IOException(
+          "'" + path() + "' has version " + version + "; expected version " + VERSION);
     }
     List<Long> members = new ArrayList<>();
     for (int count = in.getInt(); count > 0; count--) {

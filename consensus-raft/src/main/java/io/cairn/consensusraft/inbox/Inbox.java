@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two arrays are swapped, so that adding allocates nothing; the lock is held for a store or a
  * swap. The lane is woken only when it is idle: during a sync, any number of items arrive without a
- * system call. Items that can wait ({@link Patience}) do not wake the lane; it takes them with the
- * next item, or when it next polls.
+ * system call. Items that can wait ({@link WakeUpPolicy}) do not wake the lane; it takes them with
+ * the next item, or when it next polls.
  *
  * <p><b>Bound.</b> Proposals are counted, with their bytes, from the moment they enter until {@link
  * #leave} is called for them; beyond the bound they are refused. The last eighth of the bound is
@@ -45,11 +45,11 @@ public final class Inbox {
    * @param proposals proposals, while they form a batch
    * @param reads requests for a read index
    */
-  public record Patience(boolean reports, boolean proposals, boolean reads) {
+  public record WakeUpPolicy(boolean reports, boolean proposals, boolean reads) {
     /** Everything wakes the lane. */
-    public static final Patience NONE = new Patience(false, false, false);
+    public static final WakeUpPolicy NONE = new WakeUpPolicy(false, false, false);
 
-    private boolean waitsWith(Kind kind) {
+    private boolean defers(Kind kind) {
       return switch (kind) {
         case NEWS -> false;
         case REPORT -> reports;
@@ -80,7 +80,7 @@ public final class Inbox {
   // Set until the first drained(), because the start still runs on another thread.
   private boolean scheduled = true;
   private boolean closed;
-  private Patience patience = Patience.NONE;
+  private WakeUpPolicy wakeUpPolicy = WakeUpPolicy.NONE;
   // The kinds of items in the queue, and the bytes of proposals.
   private final EnumSet<Kind> present = EnumSet.noneOf(Kind.class);
   private long gatheredBytes;
@@ -144,9 +144,10 @@ public final class Inbox {
   }
 
   /**
-   * Adds a report that need not wake the lane while the lane's {@link Patience} includes reports.
+   * Adds a report that need not wake the lane while the lane's {@link WakeUpPolicy} includes
+   * reports.
    */
-  public void reportIdly(Object item) {
+  public void reportWithoutWaking(Object item) {
     boolean wake;
     synchronized (lock) {
       wake = put(item, Kind.REPORT);
@@ -189,12 +190,12 @@ public final class Inbox {
    *
    * @param nowPatient event kinds that do not wake the lane by themselves
    */
-  public void drained(Patience nowPatient) {
+  public void drained(WakeUpPolicy nowPatient) {
     boolean more = false;
     synchronized (lock) {
-      patience = nowPatient;
+      wakeUpPolicy = nowPatient;
       for (Kind kind : present) {
-        more |= !nowPatient.waitsWith(kind);
+        more |= !nowPatient.defers(kind);
       }
       scheduled = more;
     }
@@ -235,7 +236,7 @@ public final class Inbox {
     }
     items[size++] = item;
     present.add(kind);
-    if (scheduled || patience.waitsWith(kind)) {
+    if (scheduled || wakeUpPolicy.defers(kind)) {
       return false;
     }
     scheduled = true;

@@ -39,18 +39,18 @@ public final class ForceNewCluster {
    *
    * @return the entries of the log after the applied state, and the hard state that goes with them
    */
-  static Severed sever(
+  static Result removeOthers(
       Wal wal, RecoveredLog log, ConsensusOptions options, AppliedPoint applied, EventLog events)
       throws IOException {
     Set<Long> members = members(log, applied);
     if (!members.remove(options.memberId())) {
       throw new ConsensusException(
           ConsensusException.Kind.LOG,
-          "this member is not in the configuration that its log holds, so it cannot go on alone;"
-              + " restore a backup into a new cluster");
+          "this member is not part of the configuration in its log, so --force-new-cluster"
+              + " cannot be used; restore a backup into a new cluster");
     }
     if (members.isEmpty()) {
-      return new Severed(log.hardState(), log.entries());
+      return new Result(log.hardState(), log.entries());
     }
     long term = log.hardState().term() + 1;
     List<Entry> added = new ArrayList<>();
@@ -71,11 +71,11 @@ public final class ForceNewCluster {
         field("removed-members", members.stream().map(Long::toHexString).toList()));
     List<Entry> all = new ArrayList<>(log.entries());
     all.addAll(added);
-    return new Severed(state, all);
+    return new Result(state, all);
   }
 
   /** The state that consensus starts from afterwards. */
-  record Severed(HardState hardState, List<Entry> entries) {}
+  record Result(HardState hardState, List<Entry> entries) {}
 
   /** All possible members at the end of the log. */
   private static Set<Long> members(RecoveredLog log, AppliedPoint applied) {

@@ -88,7 +88,7 @@ public final class LogOpening {
         new WalIdentity(options.clusterId(), options.memberId(), options.incarnation());
     try (Wal wal = Wal.open(disk, walOptions, identity, background, events, point.index())) {
       if (!wal.recovered().fresh()) {
-        throw new ConsensusException(ConsensusException.Kind.LOG, "a log exists already");
+        throw new ConsensusException(ConsensusException.Kind.LOG, "a log already exists");
       }
       Configuration members = ChangeFormat.toCore(point.configuration(), Configuration.EMPTY);
       SnapshotPoint state = new SnapshotPoint(point.index(), point.term(), members);
@@ -110,19 +110,19 @@ public final class LogOpening {
       if (log.lastIndex() < committed) {
         throw new ConsensusException(
             ConsensusException.Kind.LOG,
-            ("the log ends at entry %d, but entry %d had been committed when the member was started"
-                 + " before: the end of the log was removed; restore the whole data directory, or"
-                 + " remove this member and add it again")
+            ("the log ends at entry %d, but entry %d was committed before this start, "
+                    + "so the end of the log is missing; restore the whole data directory, or "
+                    + "remove this member and add it again")
                 .formatted(log.lastIndex(), committed));
       }
       if (log.lastIndex() == 0 && applied.index() == 0 && !options.bootstrap().isEmpty()) {
         return new Opened(wal, found(wal, options));
       }
       check(wal, log, applied);
-      ForceNewCluster.Severed from =
+      ForceNewCluster.Result from =
           options.goesOnAlone() && log.lastIndex() > 0
-              ? ForceNewCluster.sever(wal, log, options, applied, events)
-              : new ForceNewCluster.Severed(log.hardState(), log.entries());
+              ? ForceNewCluster.removeOthers(wal, log, options, applied, events)
+              : new ForceNewCluster.Result(log.hardState(), log.entries());
       return new Opened(
           wal,
           new Recovered(
@@ -176,28 +176,28 @@ public final class LogOpening {
   private static void check(Wal wal, RecoveredLog log, AppliedPoint applied) throws IOException {
     if (applied.index() < log.cutIndex()) {
       throw mismatch(
-          "the state ends at entry "
+          "the storage ends at entry "
               + applied.index()
-              + ", but the log begins behind entry "
+              + ", but the log begins after entry "
               + log.cutIndex()
               + ": the storage has lost entries that it had confirmed as durable");
     }
     if (applied.index() > log.lastIndex()) {
       throw mismatch(
-          "the state holds entry "
+          "the storage holds entry "
               + applied.index()
               + ", but the log ends at entry "
               + log.lastIndex()
-              + ": the log was removed or is an older one");
+              + ": the log was removed or is an older copy");
     }
     long term = applied.index() == 0 ? 0 : wal.termAt(applied.index());
     if (term != applied.term()) {
       throw mismatch(
           "entry "
               + applied.index()
-              + " is of term "
+              + " has term "
               + applied.term()
-              + " in the state and of term "
+              + " in the storage, but term "
               + term
               + " in the log");
     }
@@ -206,9 +206,9 @@ public final class LogOpening {
   private static ConsensusException mismatch(String found) {
     return new ConsensusException(
         ConsensusException.Kind.LOG,
-        "log and state do not belong together: "
+        "the log does not match the storage: "
             + found
-            + "; restore both from one point in time, or remove this member and add it again");
+            + "; restore both from the same point in time, or remove this member and add it again");
   }
 
   private static void report(RecoveredLog log, EventLog events) {

@@ -27,7 +27,7 @@ public final class LogPipeline {
   private List<Input> outcomes = new ArrayList<>();
   private List<Input> taken = new ArrayList<>();
   private boolean inline = true;
-  private int underWay;
+  private int inFlight;
 
   /** Lanes are created when they are first needed: a single member never needs them. */
   public LogPipeline(Supplier<Lane> logLane, Supplier<Lane> applyLane, Inbox inbox) {
@@ -47,7 +47,7 @@ public final class LogPipeline {
    * threads.
    */
   public void soleMember(boolean sole) {
-    if (sole != inline && underWay == 0) {
+    if (sole != inline && inFlight == 0) {
       inline = sole;
     }
   }
@@ -75,11 +75,11 @@ public final class LogPipeline {
 
   /** A lane has finished its work. */
   public void done() {
-    underWay--;
+    inFlight--;
   }
 
   public boolean isIdle() {
-    return underWay == 0;
+    return inFlight == 0;
   }
 
   /** Runs the last work, which has no result and after which none is accepted. */
@@ -99,14 +99,14 @@ public final class LogPipeline {
       }
       return;
     }
-    underWay++;
+    inFlight++;
     lane.get()
         .execute(() -> {
           Input outcome = task.run();
           if (outcome == null) {
-            inbox.reportIdly(new RaftRequests.WorkDone());
+            inbox.reportWithoutWaking(new RaftRequests.WorkDone());
           } else if (outcome instanceof Input.Applied) {
-            inbox.reportIdly(new RaftRequests.Outcome(outcome));
+            inbox.reportWithoutWaking(new RaftRequests.Outcome(outcome));
           } else {
             inbox.report(new RaftRequests.Outcome(outcome));
           }

@@ -152,7 +152,7 @@ public final class LogWork {
       List<Entry> entries = origins.restore(wal.read(page.from(), page.bytesMax()));
       return new Input.Paged(page.to(), previous, wal.termAt(previous), entries);
     } catch (IOException e) {
-      throw exit.fail("cannot read the log back", e);
+      throw exit.fail("cannot read entries from the log", e);
     }
   }
 

@@ -6,7 +6,7 @@ import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.snapshot.ReceivedSnapshot;
-import io.cairn.consensusraft.snapshot.SnapshotExchange;
+import io.cairn.consensusraft.snapshot.SnapshotTransfers;
 import io.cairn.spi.environment.OnLane;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("raft")
 public final class PendingInstall {
   private final RaftCore core;
-  private final SnapshotExchange exchange;
+  private final SnapshotTransfers exchange;
   private final LogPipeline logPipeline;
   private final CommittedRun.Membership membership;
 
@@ -31,7 +31,7 @@ public final class PendingInstall {
 
   public PendingInstall(
       RaftCore core,
-      SnapshotExchange exchange,
+      SnapshotTransfers exchange,
       LogPipeline logPipeline,
       CommittedRun.Membership membership) {
     this.core = core;

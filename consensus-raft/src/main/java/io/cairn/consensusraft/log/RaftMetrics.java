@@ -15,23 +15,20 @@ public final class RaftMetrics {
 
   /** Reports the values, together with those that the caller passes. */
   public void collect(MetricSink sink, int pendingProposals, long logBytes) {
-    sink.gauge(
-            "etcd_server_proposals_pending", "The current number of pending proposals to commit.")
+    sink.gauge("etcd_server_proposals_pending", "Proposals of this member that are in flight.")
         .add(pendingProposals);
     sink.counter(
-            "etcd_server_heartbeat_send_failures_total",
-            "The total number of leader heartbeat send failures (likely overloaded from slow"
-                + " disk).")
+            "etcd_server_heartbeat_send_failures_total", "Heartbeats that the leader sent late.")
         .add(lateHeartbeats.sum());
     sink.histogram(
             "etcd_disk_wal_fsync_duration_seconds",
-            "The latency distributions of fsync called by WAL.")
+            "Time taken by each sync of the write-ahead log.")
         .add(logSyncs);
     sink.histogram(
             "etcd_disk_wal_write_duration_seconds",
-            "The latency distributions of write called by WAL.")
+            "Time taken by each write to the write-ahead log.")
         .add(logWrites);
-    sink.gauge("etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.")
+    sink.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the write-ahead log.")
         .add(logBytes);
   }
 }

@@ -91,7 +91,7 @@ public final class ForwardedProposals {
           case OVERLOADED -> Refusal.OVERLOADED;
           case CHANGE_PENDING -> Refusal.CHANGE_REFUSED;
           case DISPLACED, UNKNOWN, LEADER_CHANGED ->
-              throw new IllegalStateException("an appended proposal cannot be refused");
+              throw new IllegalStateException("a proposal was refused after it had been appended");
         });
   }
 

@@ -97,7 +97,7 @@ public final class ProposalTracker {
       case OVERLOADED -> drop(inbox, drop.origin(), DropReason.OVERLOADED);
       case CHANGE_PENDING -> drop(inbox, drop.origin(), DropReason.CHANGE_REFUSED);
       case DISPLACED, UNKNOWN, LEADER_CHANGED ->
-          throw new IllegalStateException("no entry was lost: " + drop);
+          throw new IllegalStateException("unexpected reason for a lost entry: " + drop);
     }
   }
 

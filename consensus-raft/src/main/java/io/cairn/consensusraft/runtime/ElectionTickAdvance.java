@@ -70,12 +70,12 @@ final class ElectionTickAdvance {
       over = true;
     } else if (role.kind() != RoleKind.LEADER && reachesMajority()) {
       over = true;
-      passOver(silentTicks - (core.ticksOfSilence() + 1), inputs);
+      skipTicks(silentTicks - (core.ticksOfSilence() + 1), inputs);
     }
   }
 
   /** Adds nothing if no more than the remaining ticks are left anyway. */
-  private void passOver(int ticks, List<Input> inputs) {
+  private void skipTicks(int ticks, List<Input> inputs) {
     if (ticks <= 0) {
       return;
     }

@@ -32,11 +32,11 @@ final class LeadershipTransfer {
    */
   boolean begin(RaftRequests.Transfer asked, long now) {
     if (core.role().kind() != RoleKind.LEADER) {
-      refuse(asked.answer(), "this member does not lead");
+      refuse(asked.answer(), "this member is not the leader");
       return false;
     }
     if (!core.configuration().isVoter(asked.to())) {
-      refuse(asked.answer(), "member " + Long.toHexString(asked.to()) + " is no voter");
+      refuse(asked.answer(), "member " + Long.toHexString(asked.to()) + " is not a voter");
       return false;
     }
     if (asked.to() == core.self()) {
@@ -91,7 +91,7 @@ final class LeadershipTransfer {
       pending = null;
       transfer.answer.completeExceptionally(
           new ConsensusException(
-              ConsensusException.Kind.TIMED_OUT, "the other member did not take over in time"));
+              ConsensusException.Kind.TIMED_OUT, "the leadership transfer timed out"));
     }
   }
 

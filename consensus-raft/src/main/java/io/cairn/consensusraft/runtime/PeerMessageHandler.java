@@ -9,7 +9,7 @@ import io.cairn.consensusraft.inbox.RaftRequests;
 import io.cairn.consensusraft.log.PendingInstall;
 import io.cairn.consensusraft.proposals.ForwardedProposals;
 import io.cairn.consensusraft.proposals.ProposalTracker;
-import io.cairn.consensusraft.snapshot.SnapshotExchange;
+import io.cairn.consensusraft.snapshot.SnapshotTransfers;
 import io.cairn.consensusraft.wire.PeerMessage;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork;
@@ -23,7 +23,7 @@ import java.util.List;
 final class PeerMessageHandler {
   private final PeerMessageReceiver peerMessageReceiver;
   private final IncarnationGuard incarnationGuard;
-  private final SnapshotExchange exchange;
+  private final SnapshotTransfers exchange;
   private final PendingInstall pendingInstall;
   private final ProposalTracker own;
   private final ForwardedProposals forwardedProposals;
@@ -33,7 +33,7 @@ final class PeerMessageHandler {
   PeerMessageHandler(
       PeerMessageReceiver peerMessageReceiver,
       IncarnationGuard incarnationGuard,
-      SnapshotExchange exchange,
+      SnapshotTransfers exchange,
       PendingInstall pendingInstall,
       ProposalTracker own,
       ForwardedProposals forwardedProposals,
@@ -67,7 +67,7 @@ final class PeerMessageHandler {
       case RaftRequests.Judged judged -> {
         PeerNetwork.Refusal refusal = judged.refusal();
         if (refusal == null) {
-          incarnationGuard.welcomedBy(judged.member());
+          incarnationGuard.acceptedBy(judged.member());
         } else if (!closed) {
           incarnationGuard.refusedBy(judged.member(), refusal);
         }

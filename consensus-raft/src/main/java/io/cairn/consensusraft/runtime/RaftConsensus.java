@@ -19,7 +19,7 @@ import io.cairn.consensusraft.log.LogPipeline;
 import io.cairn.consensusraft.log.LogWork;
 import io.cairn.consensusraft.log.RaftMetrics;
 import io.cairn.consensusraft.log.TransferReports;
-import io.cairn.consensusraft.snapshot.SnapshotExchange;
+import io.cairn.consensusraft.snapshot.SnapshotTransfers;
 import io.cairn.consensusraft.snapshot.TransferMetrics;
 import io.cairn.consensusraft.wire.FrameCodec;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -35,6 +35,7 @@ import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
@@ -49,7 +50,6 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Consensus by Raft. */
@@ -91,7 +91,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   private volatile @Nullable LogWork log;
 
   // Written once by start(); until then no snapshot is received.
-  private volatile @Nullable SnapshotExchange states;
+  private volatile @Nullable SnapshotTransfers states;
 
   /** Creates a member without starting it. */
   @Inject
@@ -139,7 +139,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     network.receive(
         PeerNetwork.Channel.SNAPSHOT,
         (from, message) -> {
-          SnapshotExchange exchange = states;
+          SnapshotTransfers exchange = states;
           if (exchange != null) {
             exchange.received(from, message);
           }
@@ -183,10 +183,10 @@ public final class RaftConsensus implements Consensus, MetricSource {
   @Override
   public void start(StateMachine machine) {
     if (loop != null) {
-      throw new IllegalStateException("started already");
+      throw new IllegalStateException("already started");
     }
     PeerIncarnations records = openRecords();
-    judgeSelf(records);
+    checkOwnDirectory(records);
     LogOpening.Opened opened =
         LogOpening.open(
             options,
@@ -203,13 +203,13 @@ public final class RaftConsensus implements Consensus, MetricSource {
     }
     CommittedRun.Membership membership =
         new CommittedRun.Membership(opened.recovered().configuration());
-    SnapshotExchange exchange =
-        new SnapshotExchange(
-            new SnapshotExchange.Member(
+    SnapshotTransfers exchange =
+        new SnapshotTransfers(
+            new SnapshotTransfers.Member(
                 options.memberId(), options.incarnation(), options.snapshotBytesPerSecondMax()),
             machine,
             new TransferReports(inbox, membership),
-            new SnapshotExchange.Surroundings(
+            new SnapshotTransfers.Surroundings(
                 network, scheduler, time, rng.split("snapshot"), events, transferMetrics));
     states = exchange;
     RaftCore core = RaftCore.start(opened.recovered(), settings(), rng.split("raft"));
@@ -221,7 +221,10 @@ public final class RaftConsensus implements Consensus, MetricSource {
             core,
             machine,
             new RaftLoop.Log(
-                logWork, new LogPipeline(lazily("log"), lazily("apply"), inbox), membership),
+                logWork,
+                new LogPipeline(
+                    new LazyLane(scheduler, "log"), new LazyLane(scheduler, "apply"), inbox),
+                membership),
             inbox,
             new RaftLoop.Network(
                 new Peers(
@@ -234,7 +237,11 @@ public final class RaftConsensus implements Consensus, MetricSource {
                 peerMessageReceiver,
                 exchange,
                 new IncarnationGuard(
-                    core, options.incarnation(), records, lazily("peer-records"), exit),
+                    core,
+                    options.incarnation(),
+                    records,
+                    new LazyLane(scheduler, "peer-records"),
+                    exit),
                 new PeerInquiry(core, settings().electionTicks(), network),
                 ElectionTickAdvance.of(core, settings().electionTicks(), options, network, events)),
             new RaftLoop.Surroundings(time, events, looksOn),
@@ -255,7 +262,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     // On this thread, before the lane runs: all committed entries are applied when start returns.
     started.begin();
     loop = started;
-    inbox.drained(Inbox.Patience.NONE);
+    inbox.drained(Inbox.WakeUpPolicy.NONE);
     scheduleTick(started);
   }
 
@@ -362,7 +369,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   /** Terminates the process if other members have refused this data directory before. */
-  private void judgeSelf(PeerIncarnations records) {
+  private void checkOwnDirectory(PeerIncarnations records) {
     long self = options.memberId();
     if (options.goesOnAlone()) {
       records.own(self);
@@ -411,22 +418,6 @@ public final class RaftConsensus implements Consensus, MetricSource {
         backlogBytes,
         // A member that was offline lacks at most the entries that the leader has kept for it.
         Math.max(backlogBytes, sizes.kept().bytes()));
-  }
-
-  private Supplier<Lane> lazily(String name) {
-    return new Supplier<>() {
-      private @Nullable Lane lane;
-
-      @Override
-      public Lane get() {
-        Lane made = lane;
-        if (made == null) {
-          made = scheduler.lane(name);
-          lane = made;
-        }
-        return made;
-      }
-    };
   }
 
   private RaftLoop started() {

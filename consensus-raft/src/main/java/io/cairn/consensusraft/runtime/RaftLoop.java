@@ -25,7 +25,7 @@ import io.cairn.consensusraft.log.PendingInstall;
 import io.cairn.consensusraft.proposals.ForwardedProposals;
 import io.cairn.consensusraft.proposals.ProposalBatcher;
 import io.cairn.consensusraft.proposals.ProposalTracker;
-import io.cairn.consensusraft.snapshot.SnapshotExchange;
+import io.cairn.consensusraft.snapshot.SnapshotTransfers;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
@@ -68,9 +68,9 @@ final class RaftLoop {
   private final ForwardedProposals forwardedProposals;
   private final StatusPublisher statusPublisher;
   private final LeadershipTransfer leadershipTransfer;
-  private final LogCompactor cutting;
+  private final LogCompactor compactor;
   private final LogSealer logSealer;
-  private final SnapshotExchange exchange;
+  private final SnapshotTransfers exchange;
   private final PendingInstall pendingInstall;
   private final IncarnationGuard incarnationGuard;
   private final PeerInquiry inquiry;
@@ -123,7 +123,7 @@ final class RaftLoop {
         new ProposalTracker(core, inbox, peers, time, limits.boot(), limits.requestTimeoutNanos());
     this.forwardedProposals =
         new ForwardedProposals(core, peers, limits.payloadBytesMax(), core.role().term());
-    this.cutting = new LogCompactor(core, machine, log.work(), logPipeline, limits.kept());
+    this.compactor = new LogCompactor(core, machine, log.work(), logPipeline, limits.kept());
     this.logSealer = new LogSealer(log.work(), logPipeline, time);
     this.exchange = network.exchange();
     this.pendingInstall = new PendingInstall(core, exchange, logPipeline, membership);
@@ -151,7 +151,7 @@ final class RaftLoop {
   record Network(
       Peers peers,
       PeerMessageReceiver peerMessageReceiver,
-      SnapshotExchange exchange,
+      SnapshotTransfers exchange,
       IncarnationGuard incarnationGuard,
       PeerInquiry inquiry,
       ElectionTickAdvance electionTickAdvance) {}
@@ -218,7 +218,7 @@ final class RaftLoop {
   private void rest() {
     boolean isPatient = stopping == null;
     inbox.drained(
-        new Inbox.Patience(
+        new Inbox.WakeUpPolicy(
             isPatient && !core.awaitsApplied(),
             isPatient && proposalBatcher.isOn(),
             isPatient && core.awaitsReadIndex()));
@@ -250,7 +250,7 @@ final class RaftLoop {
       run(ticked);
     }
     logSealer.tick(core.role().commit());
-    cutting.tick();
+    compactor.tick();
     statusPublisher.updateAcknowledged();
     runOutcomes();
     stopIfDone();
@@ -281,12 +281,12 @@ final class RaftLoop {
         }
       }
       case Input input -> inputs.add(input);
-      case RaftRequests request -> sortRequest(request);
+      case RaftRequests request -> dispatch(request);
       case null, default -> throw new IllegalStateException("unknown item " + item);
     }
   }
 
-  private void sortRequest(RaftRequests request) {
+  private void dispatch(RaftRequests request) {
     switch (request) {
       case RaftRequests.OfMembers said -> peerMessageHandler.take(said, inputs);
       case RaftRequests.Change change -> {
@@ -357,7 +357,7 @@ final class RaftLoop {
         durableOutbox.durable(persisted.token());
         pendingInstall.durable(persisted.token());
       } else if (input instanceof Input.SnapshotDone done) {
-        cutting.sent(done.to(), done.index());
+        compactor.sent(done.to(), done.index());
       }
     }
     Effects effects = core.step(list);
@@ -374,7 +374,7 @@ final class RaftLoop {
     logPipeline.soleMember(core.configuration().members().size() <= 1);
     durableOutbox.send(effects.send());
     if (!effects.dropped().isEmpty()) {
-      takeBack(effects.dropped());
+      handleDropped(effects.dropped());
     }
     own.dispatch();
     peers.flush();
@@ -403,7 +403,7 @@ final class RaftLoop {
       }
     }
     for (long member : effects.snapshots()) {
-      cutting.pin(member);
+      compactor.pin(member);
       exchange.send(member, effects.role().term());
     }
   }
@@ -432,7 +432,7 @@ final class RaftLoop {
     leadershipTransfer.leaderIs(leadership.leader());
   }
 
-  private void takeBack(List<Dropped> dropped) {
+  private void handleDropped(List<Dropped> dropped) {
     List<Dropped> lost = new ArrayList<>(0);
     for (Dropped drop : dropped) {
       if (drop.origin() instanceof ReadWaiters.Group group) {
@@ -441,7 +441,7 @@ final class RaftLoop {
             drop.reason() == Effects.DropReason.LEADER_CHANGED
                 ? ConsensusException.Kind.LEADER_CHANGED
                 : ConsensusException.Kind.TIMED_OUT,
-            "a read index was not found: " + drop.reason());
+            "cannot obtain a read index: " + drop.reason());
       } else if (drop.index() != 0) {
         lost.add(drop);
       } else if (drop.origin() instanceof Forwarded forwarded) {
@@ -467,7 +467,7 @@ final class RaftLoop {
     }
     proposalBatcher.stop(inbox);
     own.stop();
-    reads.failAll(ConsensusException.Kind.STOPPED, "the member stops");
+    reads.failAll(ConsensusException.Kind.STOPPED, "the member is stopping");
     leadershipTransfer.giveUp();
     statusPublisher.close();
     peers.flush();

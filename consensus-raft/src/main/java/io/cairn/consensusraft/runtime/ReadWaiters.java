@@ -89,7 +89,7 @@ final class ReadWaiters {
       fail(
           groups.getFirst(),
           ConsensusException.Kind.TIMED_OUT,
-          "no read index within the request timeout");
+          "timed out waiting for a read index");
     }
     return expired;
   }
@@ -102,14 +102,9 @@ final class ReadWaiters {
 
   /** Reports the number of failed reads; any thread. */
   void collect(MetricSink sink) {
-    sink.counter(
-            "etcd_server_read_indexes_failed_total",
-            "The total number of failed read indexes seen.")
+    sink.counter("etcd_server_read_indexes_failed_total", "Read index requests that failed.")
         .add(failed.sum());
-    sink.counter(
-            "etcd_server_slow_read_indexes_total",
-            "The total number of pending read indexes not in sync with leader's or timed out read"
-                + " index requests.")
+    sink.counter("etcd_server_slow_read_indexes_total", "Read index requests that timed out.")
         .add(timedOut.sum());
   }
 

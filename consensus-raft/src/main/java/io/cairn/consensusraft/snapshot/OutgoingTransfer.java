@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** An outgoing snapshot. */
 @OnLane("snapshot")
 final class OutgoingTransfer {
-  private record Unanswered(long sequence, Bytes frame) {}
+  private record Unacknowledged(long sequence, Bytes frame) {}
 
   final long member;
   final long transfer;
@@ -24,9 +24,9 @@ final class OutgoingTransfer {
   @Nullable SnapshotSource source;
 
   /** Parts that were sent and not acknowledged; the end message is the last of them. */
-  private final Deque<Unanswered> unanswered = new ArrayDeque<>();
+  private final Deque<Unacknowledged> unacknowledged = new ArrayDeque<>();
 
-  private long unansweredBytes;
+  private long unacknowledgedBytes;
 
   /** The last frame sent, which is resent when no part is unacknowledged. */
   private Bytes last;
@@ -54,8 +54,8 @@ final class OutgoingTransfer {
 
   /** Records the frame that is sent next. */
   void sent(Bytes frame, long now) {
-    unanswered.addLast(new Unanswered(nextSequence++, frame));
-    unansweredBytes += frame.length();
+    unacknowledged.addLast(new Unacknowledged(nextSequence++, frame));
+    unacknowledgedBytes += frame.length();
     last = frame;
     lastSentNanos = now;
   }
@@ -63,21 +63,21 @@ final class OutgoingTransfer {
   /** The receiver has acknowledged everything before {@code next}. */
   void taken(long next, long now) {
     lastNewsNanos = now;
-    while (!unanswered.isEmpty() && unanswered.getFirst().sequence < next) {
-      unansweredBytes -= unanswered.removeFirst().frame.length();
+    while (!unacknowledged.isEmpty() && unacknowledged.getFirst().sequence < next) {
+      unacknowledgedBytes -= unacknowledged.removeFirst().frame.length();
     }
   }
 
   /** Whether the next part has to wait until the receiver has acknowledged some. */
   boolean isFull() {
-    return unanswered.size() >= StateSender.UNANSWERED_MAX
-        || unansweredBytes >= Scale.bytes(StateSender.UNANSWERED_BYTES_MAX);
+    return unacknowledged.size() >= SnapshotSender.UNANSWERED_MAX
+        || unacknowledgedBytes >= Scale.bytes(SnapshotSender.UNANSWERED_BYTES_MAX);
   }
 
   /** The frames to send again after a timeout. */
   Iterable<Bytes> again() {
-    return unanswered.isEmpty()
+    return unacknowledged.isEmpty()
         ? List.of(last)
-        : unanswered.stream().map(Unanswered::frame).toList();
+        : unacknowledged.stream().map(Unacknowledged::frame).toList();
   }
 }

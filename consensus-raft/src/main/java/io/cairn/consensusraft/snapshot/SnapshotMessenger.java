@@ -11,7 +11,7 @@ import io.cairn.spi.store.Bytes;
 /** Sends messages to other members, with this member as the sender. */
 record SnapshotMessenger(long self, long incarnation, PeerNetwork network) {
   /** Sends a message that is never repeated. */
-  void say(long to, SnapshotMessage message) {
+  void send(long to, SnapshotMessage message) {
     send(to, encode(to, message));
   }
 

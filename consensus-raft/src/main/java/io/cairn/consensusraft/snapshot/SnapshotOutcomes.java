@@ -12,7 +12,7 @@ public interface SnapshotOutcomes {
   void sent(long member, long index);
 
   /**
-   * A snapshot has arrived. {@link SnapshotExchange#installed} or {@code ignored} has to follow.
+   * A snapshot has arrived. {@link SnapshotTransfers#installed} or {@code ignored} has to follow.
    */
   void arrived(ReceivedSnapshot receivedSnapshot);
 

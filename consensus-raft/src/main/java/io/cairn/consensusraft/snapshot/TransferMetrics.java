@@ -32,7 +32,7 @@ public final class TransferMetrics implements MetricSource {
     private final Map<Long, Transfers> members = new ConcurrentSkipListMap<>();
 
     private static final class Transfers {
-      private final LongAdder underWay = new LongAdder();
+      private final LongAdder inFlight = new LongAdder();
       private final LongAdder failures = new LongAdder();
       private final LongAdder successes = new LongAdder();
       private final Histogram durations = Histogram.ofSeconds(0.1, 10);
@@ -48,39 +48,38 @@ public final class TransferMetrics implements MetricSource {
     }
 
     void begun(long member) {
-      of(member).underWay.increment();
+      of(member).inFlight.increment();
     }
 
     void succeeded(long member, long nanos) {
       Transfers transfers = of(member);
-      transfers.underWay.decrement();
+      transfers.inFlight.decrement();
       transfers.successes.increment();
       transfers.durations.record(nanos);
     }
 
     void failed(long member) {
       Transfers transfers = of(member);
-      transfers.underWay.decrement();
+      transfers.inFlight.decrement();
       transfers.failures.increment();
     }
 
     private void collect(MetricSink sink) {
       String name = "etcd_network_snapshot_" + verb;
       MetricSink.Values successes =
-          sink.counter(name + "_success", "Total number of successful snapshot " + verb + "s");
+          sink.counter(name + "_success", "Snapshot " + verb + "s that succeeded.");
       MetricSink.Values failures =
-          sink.counter(name + "_failures", "Total number of snapshot " + verb + " failures");
-      MetricSink.Values underWay =
-          sink.gauge(name + "_inflights_total", "Total number of inflight snapshot " + verb + "s");
+          sink.counter(name + "_failures", "Snapshot " + verb + "s that failed.");
+      MetricSink.Values inFlight =
+          sink.gauge(name + "_inflights_total", "Snapshot " + verb + "s in progress.");
       MetricSink.Distributions durations =
           sink.histogram(
-              name + "_total_duration_seconds",
-              "Total latency distributions of v3 snapshot " + verb + "s");
+              name + "_total_duration_seconds", "Time taken by each snapshot " + verb + ".");
       members.forEach((member, transfers) -> {
         String id = Long.toHexString(member);
         successes.add(transfers.successes.sum(), label, id);
         failures.add(transfers.failures.sum(), label, id);
-        underWay.add(transfers.underWay.sum(), label, id);
+        inFlight.add(transfers.inFlight.sum(), label, id);
         durations.add(transfers.durations, label, id);
       });
     }

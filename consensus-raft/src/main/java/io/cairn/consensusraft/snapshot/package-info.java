@@ -12,7 +12,7 @@
  *
  * <p>The package never looks into a part and knows nothing of logs and terms, except that a leader
  * of a later term replaces an earlier one. Start reading at {@link
- * io.cairn.consensusraft.snapshot.SnapshotExchange}.
+ * io.cairn.consensusraft.snapshot.SnapshotTransfers}.
  */
 @NullMarked
 package io.cairn.consensusraft.snapshot;

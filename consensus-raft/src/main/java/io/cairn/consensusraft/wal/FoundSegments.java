@@ -83,7 +83,7 @@ final class FoundSegments implements AutoCloseable {
     }
     if (header.sequence() != segment.sequence()) {
       throw new WalDamagedException(
-          segment.path(), 0, "the header of segment " + header.sequence());
+          segment.path(), 0, "the header belongs to segment " + header.sequence());
     }
     used.put(segment.sequence(), header);
   }
@@ -104,7 +104,7 @@ final class FoundSegments implements AutoCloseable {
         throw new WalDamagedException(
             options.directory() + "/" + WalFormat.fileName(sequence),
             0,
-            "no file, though there is a later one");
+            "the file is missing, although a later segment exists");
       }
     }
     if (used.isEmpty()) {
@@ -114,7 +114,7 @@ final class FoundSegments implements AutoCloseable {
       throw new WalDamagedException(
           options.directory() + "/" + WalFormat.fileName(newest + 1),
           0,
-          "no file, though the log continues there");
+          "the file is missing, although the log continues in it");
     }
     for (long sequence = segments.firstKey(); sequence <= used.lastKey(); sequence++) {
       if (used.containsKey(sequence)) {
@@ -122,7 +122,7 @@ final class FoundSegments implements AutoCloseable {
       }
       String path = options.directory() + "/" + WalFormat.fileName(sequence);
       if (segments.containsKey(sequence)) {
-        throw new WalDamagedException(path, 0, "no valid header");
+        throw new WalDamagedException(path, 0, "the header is invalid");
       }
       missing = path;
       used.headMap(sequence).clear();

@@ -12,8 +12,7 @@ record Segment(long sequence, String path, DiskFile file, long salt) {
     long at = offset - target.position();
     while (target.hasRemaining()) {
       if (file.read(at + target.position(), target) < 0) {
-        throw new WalDamagedException(
-            path, at + target.position(), "an unexpected end of the file");
+        throw new WalDamagedException(path, at + target.position(), "the file ends unexpectedly");
       }
     }
   }

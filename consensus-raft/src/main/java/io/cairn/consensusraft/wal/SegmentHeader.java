@@ -39,7 +39,7 @@ record SegmentHeader(
   static void markContinued(Segment segment) throws IOException {
     SegmentHeader header = read(segment);
     if (header == null) {
-      throw new WalDamagedException(segment.path(), 0, "no valid header");
+      throw new WalDamagedException(segment.path(), 0, "the header is invalid");
     }
     ByteBuffer copy = ByteBuffer.allocate(WalFormat.HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     new SegmentHeader(
@@ -66,7 +66,9 @@ record SegmentHeader(
       int version = in.getInt(at + 12);
       if (version != WalFormat.VERSION) {
         throw new WalDamagedException(
-            segment.path(), at, "format version " + version + " instead of " + WalFormat.VERSION);
+            segment.path(),
+            at,
+            "the format version is " + version + " instead of " + WalFormat.VERSION);
       }
       return new SegmentHeader(
           new WalIdentity(in.getLong(at + 24), in.getLong(at + 32), in.getLong(at + 40)),

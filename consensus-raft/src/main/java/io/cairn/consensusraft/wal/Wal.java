@@ -193,7 +193,7 @@ public final class Wal implements AutoCloseable {
     boolean recordsCommit = snapshot == null && persist.entries().isEmpty();
     InvariantViolation.check(
         persist.truncateFrom() == 0 || !persist.entries().isEmpty(),
-        "persisted entries are voided only by their replacements");
+        "persisted entries are truncated only when others replace them");
     hardState = state;
     if (stateChanged || recordsCommit) {
       addState();
@@ -432,7 +432,7 @@ public final class Wal implements AutoCloseable {
     addBase();
     addState();
     InvariantViolation.check(
-        writer.size() + firstFrame <= options.segmentBytes(), "an entry must fit into a segment");
+        writer.size() + firstFrame <= options.segmentBytes(), "an entry fits into a segment");
   }
 
   private Segment current() {

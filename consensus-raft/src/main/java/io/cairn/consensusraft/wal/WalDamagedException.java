@@ -11,12 +11,12 @@ public final class WalDamagedException extends IOException {
 
   WalDamagedException(String file, long offset, String found) {
     super(
-        "the log is damaged: "
-            + found
-            + " in '"
+        "the log is damaged in '"
             + file
             + "' at offset "
             + offset
+            + ": "
+            + found
             + "; restore the file, or remove this member from the cluster and add it again");
   }
 }

@@ -48,7 +48,7 @@ final class WalReader {
       segment = candidate.sequence() == run.position.sequence() ? candidate : segment;
     }
     if (segment == null) {
-      throw new IllegalStateException("no segment " + run.position.sequence());
+      throw new IllegalStateException("the log has no segment " + run.position.sequence());
     }
     collector.limitTo(run.last);
     long at = run.position.offset();
@@ -80,12 +80,12 @@ final class WalReader {
       throws IOException {
     ByteBuffer header = read(segment, at, WalFormat.BATCH_HEADER_BYTES);
     if (!new BatchReader(segment.salt(), header, at).isHeader(0)) {
-      throw new WalDamagedException(segment.path(), at, "no valid record");
+      throw new WalDamagedException(segment.path(), at, "a record is invalid");
     }
     int length = WalFormat.BATCH_HEADER_BYTES + header.getInt(WalFormat.BATCH_BODY);
     BatchReader reader = new BatchReader(segment.salt(), read(segment, at, length), at);
     if (!reader.isWhole(0)) {
-      throw new WalDamagedException(segment.path(), at, "an invalid record");
+      throw new WalDamagedException(segment.path(), at, "a record is invalid");
     }
     reader.read(0, collector);
     return at + length;

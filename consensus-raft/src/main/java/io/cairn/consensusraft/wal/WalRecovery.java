@@ -100,7 +100,7 @@ final class WalRecovery implements AutoCloseable {
     }
     Position claim = claimIn(segment, 0);
     if (claim.compareTo(new Position(segment.sequence(), WalFormat.FIRST_BATCH)) > 0) {
-      throw new WalDamagedException(segment.path(), 0, "no valid header");
+      throw new WalDamagedException(segment.path(), 0, "the header is invalid");
     }
     if (!clean) {
       // The segment's first write was torn, so nothing in it was ever acknowledged.
@@ -116,7 +116,7 @@ final class WalRecovery implements AutoCloseable {
       replay.beginAfter(header.previousIndex());
     } else if (!header.previousEnd().equals(end) || header.chain() != chain) {
       Segment previous = usedSegments.getLast();
-      throw new WalDamagedException(previous.path(), end.offset(), "an invalid record");
+      throw new WalDamagedException(previous.path(), end.offset(), "a record is invalid");
     }
     usedSegments.add(segment);
     load(segment);
@@ -154,7 +154,7 @@ final class WalRecovery implements AutoCloseable {
       throw new WalDamagedException(
           segment.path(),
           at,
-          "an invalid record, though the log was durable up to "
+          "a record is invalid, although the log was durable up to "
               + claimedDurable.offset()
               + " in segment "
               + claimedDurable.sequence());
@@ -206,12 +206,12 @@ final class WalRecovery implements AutoCloseable {
     }
     String missing = found.missing();
     if (missing != null) {
-      throw new WalDamagedException(missing, 0, "no file");
+      throw new WalDamagedException(missing, 0, "the file is missing");
     }
     throw new WalDamagedException(
         usedSegments.getFirst().path(),
         WalFormat.FIRST_BATCH,
-        "no entry " + (replay.cutIndex() + 1) + ", which an earlier segment must have held");
+        "entry " + (replay.cutIndex() + 1) + " is missing, so an earlier segment was lost");
   }
 
   private void load(Segment segment) throws IOException {

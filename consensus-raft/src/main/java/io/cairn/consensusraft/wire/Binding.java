@@ -18,7 +18,7 @@ public record Binding(long member, long incarnation) {
 
   public static Binding decode(Bytes payload) {
     if (payload.length() != 16) {
-      throw new IllegalArgumentException("a binding of " + payload.length() + " bytes");
+      throw new IllegalArgumentException("a binding cannot have " + payload.length() + " bytes");
     }
     ByteBuffer in = payload.asByteBuffer();
     return new Binding(in.getLong(), in.getLong());

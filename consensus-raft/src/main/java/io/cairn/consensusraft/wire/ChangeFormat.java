@@ -31,7 +31,7 @@ public final class ChangeFormat {
   public static ConfigurationChange decode(Bytes payload) {
     if (payload.length() < HEADER_BYTES) {
       throw new IllegalArgumentException(
-          "a configuration entry has " + payload.length() + " bytes only");
+          "a configuration entry has only " + payload.length() + " bytes");
     }
     ByteBuffer in = payload.asByteBuffer();
     ConfigurationChange.Kind kind = kind(in.get());
@@ -95,7 +95,7 @@ public final class ChangeFormat {
       case 3 -> ConfigurationChange.Kind.PROMOTE;
       case 4 -> ConfigurationChange.Kind.REMOVE;
       case 5 -> ConfigurationChange.Kind.UPDATE;
-      default -> throw new IllegalArgumentException("no configuration change has code " + code);
+      default -> throw new IllegalArgumentException("unknown configuration change type " + code);
     };
   }
 }

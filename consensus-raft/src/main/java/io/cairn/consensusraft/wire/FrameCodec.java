@@ -121,7 +121,7 @@ public final class FrameCodec {
     WireReader in = new WireReader(bytes);
     int version = in.readByte();
     if (version != VERSION) {
-      throw new MalformedException("a frame of version " + version);
+      throw new MalformedException("unsupported frame version " + version);
     }
     long from = in.readLong();
     long to = in.readLong();
@@ -281,7 +281,7 @@ public final class FrameCodec {
           case STALE_TERM -> new Message.StaleTerm(header);
           case COMMIT_NOTICE ->
               new Message.CommitNotice(header, in.readVarint(), in.readVarint(), in.readVarint());
-          default -> throw new MalformedException("no message has code " + code);
+          default -> throw new MalformedException("unknown message type " + code);
         });
   }
 
@@ -304,14 +304,15 @@ public final class FrameCodec {
     long commit = in.readVarint();
     int count = in.readCount(ENTRY_BYTES_MIN);
     if (prevIndex > Long.MAX_VALUE - count) {
-      throw new MalformedException("entries beyond the largest possible index");
+      throw new MalformedException("the entry indexes overflow");
     }
     List<Entry> entries = new ArrayList<>(count);
     long term = prevTerm;
     for (int i = 0; i < count; i++) {
       Entry entry = readEntry(in, prevIndex + 1 + i);
       if (entry.term() < term || entry.term() > header.term()) {
-        throw new MalformedException("an entry of term " + entry.term() + " behind term " + term);
+        throw new MalformedException(
+            "an entry of term " + entry.term() + " follows one of term " + term);
       }
       term = entry.term();
       entries.add(entry);

@@ -57,7 +57,7 @@ public sealed interface PeerMessage {
         case 2 -> NOT_NOW;
         case 3 -> OVERLOADED;
         case 4 -> CHANGE_REFUSED;
-        default -> throw new MalformedException("no refusal has code " + code);
+        default -> throw new MalformedException("unknown refusal code " + code);
       };
     }
   }

@@ -88,7 +88,7 @@ public final class SnapshotCodec {
     WireReader in = new WireReader(bytes);
     int version = in.readByte();
     if (version != VERSION) {
-      throw new MalformedException("a snapshot frame of version " + version);
+      throw new MalformedException("unsupported snapshot frame version " + version);
     }
     long from = in.readLong();
     long to = in.readLong();
@@ -104,7 +104,7 @@ public final class SnapshotCodec {
           case END -> new SnapshotMessage.End(transfer, in.readVarint(), readPoint(in));
           case DONE -> new SnapshotMessage.Done(transfer, in.readVarint());
           case CANCELLED -> new SnapshotMessage.Cancelled(transfer, in.readBytes().toUtf8());
-          default -> throw new MalformedException("no snapshot message has code " + code);
+          default -> throw new MalformedException("unknown snapshot message type " + code);
         };
     in.expectEnd();
     return new Frame(from, to, incarnation, message);

@@ -56,7 +56,7 @@ final class WireReader {
         return value;
       }
     }
-    throw new MalformedException("a number of more than 63 bits");
+    throw new MalformedException("a number exceeds 63 bits");
   }
 
   /** A count of items of which each takes at least {@code bytesEach} of the remaining bytes. */
@@ -84,7 +84,7 @@ final class WireReader {
 
   private void need(int count) throws MalformedException {
     if (remaining() < count) {
-      throw new MalformedException("the frame ends where " + count + " more bytes are expected");
+      throw new MalformedException("the frame is truncated: expected " + count + " more bytes");
     }
   }
 }

@@ -76,7 +76,7 @@ final class RaftCoreTest {
 
     assertThatThrownBy(() -> core.step(List.of(from(3, 2, 1, 1, 0))))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("two leaders in one term");
+        .hasMessageContaining("expected that a term has at most one leader");
   }
 
   @Test

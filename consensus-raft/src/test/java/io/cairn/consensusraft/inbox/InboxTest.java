@@ -4,7 +4,7 @@ package io.cairn.consensusraft.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.fakes.ManualLane;
-import io.cairn.consensusraft.inbox.Inbox.Patience;
+import io.cairn.consensusraft.inbox.Inbox.WakeUpPolicy;
 import io.cairn.consensusraft.runtime.TestMachine.Command;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
@@ -22,11 +22,11 @@ final class InboxTest {
   private final ManualLane lane = new ManualLane();
   private final List<Object> taken = new ArrayList<>();
   private final Inbox inbox = new Inbox(lane, this::drain, 64 << 20, 100);
-  private Patience patience = new Patience(true, true, true);
+  private WakeUpPolicy wakeUpPolicy = new WakeUpPolicy(true, true, true);
   private int comings;
 
   InboxTest() {
-    inbox.drained(patience);
+    inbox.drained(wakeUpPolicy);
   }
 
   private void drain() {
@@ -36,12 +36,12 @@ final class InboxTest {
         taken.add(item);
       }
     }
-    inbox.drained(patience);
+    inbox.drained(wakeUpPolicy);
   }
 
   @Test
   void idleReportIsTakenWithNextItem() {
-    inbox.reportIdly("applied");
+    inbox.reportWithoutWaking("applied");
     lane.runAll();
     int before = comings;
     inbox.report("answer");
@@ -53,23 +53,23 @@ final class InboxTest {
   }
 
   @Test
-  void laneWithoutPatienceWakesForIdleReport() {
-    inbox.drained(Patience.NONE);
+  void laneThatDefersNothingWakesForEveryReport() {
+    inbox.drained(WakeUpPolicy.NONE);
 
-    inbox.reportIdly("applied");
+    inbox.reportWithoutWaking("applied");
     lane.runAll();
 
     assertThat(taken).containsExactly("applied");
   }
 
   @Test
-  void laneWakesForQueuedItemsWhenPatienceEnds() {
-    patience = Patience.NONE;
-    inbox.reportIdly("applied");
+  void laneWakesForQueuedItemsWhenItStopsDeferring() {
+    wakeUpPolicy = WakeUpPolicy.NONE;
+    inbox.reportWithoutWaking("applied");
     lane.runAll();
     int before = comings;
 
-    inbox.drained(Patience.NONE);
+    inbox.drained(WakeUpPolicy.NONE);
     lane.runAll();
 
     assertThat(before).isZero();
@@ -92,7 +92,7 @@ final class InboxTest {
 
   @Test
   void laneWakesForProposalWithoutBatching() {
-    inbox.drained(new Patience(true, false, true));
+    inbox.drained(new WakeUpPolicy(true, false, true));
     Command command = new Command("a");
 
     inbox.offer(command, command);
@@ -108,7 +108,7 @@ final class InboxTest {
     lane.runAll();
     int before = comings;
 
-    inbox.drained(new Patience(true, true, false));
+    inbox.drained(new WakeUpPolicy(true, true, false));
     lane.runAll();
 
     assertThat(before).isZero();
@@ -149,7 +149,7 @@ final class InboxTest {
           }
         };
     closing.add(new Inbox(intruding, () -> {}, 1, 1));
-    closing.getFirst().drained(Patience.NONE);
+    closing.getFirst().drained(WakeUpPolicy.NONE);
 
     boolean first = closing.getFirst().close("stop");
     boolean second = closing.getFirst().close("stop again");

@@ -48,7 +48,7 @@ final class ElectionTickAdvanceTest {
   private static long millisToALeader(RaftCluster cluster, boolean hastens) {
     cluster.leader();
     cluster.members.values().forEach(Member::kill);
-    cluster.members.values().forEach(member -> member.hastensFirstElection = hastens);
+    cluster.members.values().forEach(member -> member.advancesElectionTicks = hastens);
     long begun = cluster.world.nanos();
     cluster.members.values().forEach(Member::start);
     cluster.leader();
@@ -60,7 +60,7 @@ final class ElectionTickAdvanceTest {
     RaftCluster cluster = new RaftCluster(6, 3);
     cluster.leader();
     cluster.members.values().forEach(Member::kill);
-    cluster.members.values().forEach(member -> member.hastensFirstElection = true);
+    cluster.members.values().forEach(member -> member.advancesElectionTicks = true);
     cluster.member(1).start();
     cluster.world.passMillis(10_000);
     long begun = cluster.world.nanos();
@@ -81,7 +81,7 @@ final class ElectionTickAdvanceTest {
     long term = leader.term();
     Member back = cluster.follower();
     back.kill();
-    back.hastensFirstElection = true;
+    back.advancesElectionTicks = true;
 
     back.start();
     cluster.world.passMillis(5_000);

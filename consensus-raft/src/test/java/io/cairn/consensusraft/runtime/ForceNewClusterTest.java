@@ -20,7 +20,7 @@ final class ForceNewClusterTest {
     long applied = survivor.machine().point().index();
     cluster.members.values().forEach(RaftCluster.Member::kill);
 
-    survivor.goesOnAlone = true;
+    survivor.forcesNewCluster = true;
     survivor.start();
     var _ = cluster.world.runUntil(() -> survivor.consensus().status().leadership().self(), 20_000);
 
@@ -38,7 +38,7 @@ final class ForceNewClusterTest {
             () -> learner.consensus().status().configuration().isLearner(4), 20_000);
     cluster.members.values().forEach(RaftCluster.Member::kill);
 
-    learner.goesOnAlone = true;
+    learner.forcesNewCluster = true;
     learner.start();
     var _ = cluster.world.runUntil(() -> learner.consensus().status().leadership().self(), 20_000);
 
@@ -52,7 +52,7 @@ final class ForceNewClusterTest {
     RaftCluster.Member only = alone.leader();
     only.kill();
 
-    only.goesOnAlone = true;
+    only.forcesNewCluster = true;
     only.start();
     var _ = alone.world.runUntil(() -> only.consensus().status().leadership().self(), 20_000);
 

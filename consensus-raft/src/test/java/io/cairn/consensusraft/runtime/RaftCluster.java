@@ -164,10 +164,10 @@ final class RaftCluster {
     @Nullable String lastWords;
 
     /** Whether the next start removes all other members. */
-    boolean goesOnAlone;
+    boolean forcesNewCluster;
 
     /** Whether the next start skips most of the first election timeout. */
-    boolean hastensFirstElection;
+    boolean advancesElectionTicks;
 
     private VirtualTime.@Nullable Life life;
     private VirtualNetwork.@Nullable Endpoint endpoint;
@@ -205,8 +205,8 @@ final class RaftCluster {
               1000,
               false,
               stateBytesPerSecondMax,
-              goesOnAlone,
-              hastensFirstElection);
+              forcesNewCluster,
+              advancesElectionTicks);
       RaftConsensus made =
           new RaftConsensus(
               options,

@@ -155,7 +155,7 @@ final class RaftConsensusTest {
                 new SilentLog(),
                 new AppliedPoint(4, 1, new Configuration(List.of(1L), List.of()))))
         .isInstanceOf(ConsensusException.class)
-        .hasMessage("a log exists already");
+        .hasMessage("a log already exists");
   }
 
   /** After a crash under load there may be more than the heap holds. */
@@ -385,7 +385,7 @@ final class RaftConsensusTest {
 
     assertThatThrownBy(() -> restart(new TestMachine(disk, AppliedPoint.ZERO)))
         .isInstanceOf(ConsensusException.class)
-        .hasMessageContaining("the log ends at entry 0, but entry 2 had been committed");
+        .hasMessageContaining("the log ends at entry 0, but entry 2 was committed");
   }
 
   @Test

@@ -300,7 +300,8 @@ final class WalTest {
 
     assertThatThrownBy(() -> open(0))
         .isInstanceOf(WalDamagedException.class)
-        .hasMessageContaining("no file, though there is a later one in '" + newest + "'");
+        .hasMessageContaining(
+            "in '" + newest + "' at offset 0: the file is missing, although a later");
   }
 
   @Test

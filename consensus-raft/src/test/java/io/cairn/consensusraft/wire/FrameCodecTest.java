@@ -178,7 +178,7 @@ final class FrameCodecTest {
 
     assertThatThrownBy(() -> FrameCodec.decode(Bytes.of(bytes)))
         .isInstanceOf(MalformedException.class)
-        .hasMessage("a frame of version 9");
+        .hasMessage("unsupported frame version 9");
   }
 
   @Test

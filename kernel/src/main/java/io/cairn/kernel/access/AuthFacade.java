@@ -320,7 +320,7 @@ public final class AuthFacade implements AuthService {
               result ->
                   result instanceof AuthResult.Token issued
                       ? CompletableFuture.completedFuture(secret + issued.token())
-                      : StoreFutures.refused(new Reason.Internal("a login without a token")));
+                      : StoreFutures.refused(new Reason.Internal("the login produced no token")));
     };
   }
 

@@ -36,7 +36,7 @@ final class AuthLog {
       case AuthRequest.RoleGrantPermission(String role, @Nullable Permission permission) -> {
         if (permission != null) {
           log.info(
-              "granted/updated a permission to a user",
+              "granted a permission to a role",
               role(role),
               field("permission-name", permission.kind().name()),
               field("key", permission.range().key().toString()),

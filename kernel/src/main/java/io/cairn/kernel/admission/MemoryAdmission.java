@@ -160,13 +160,13 @@ public final class MemoryAdmission {
 
   /** Reports the size of the index, this member's limit, and the refusals. */
   public void collect(MetricSink sink) {
-    sink.gauge("cairn_index_bytes", "The memory that the key index uses, outside the heap.")
+    sink.gauge("cairn_index_bytes", "Off-heap memory used by the key index.")
         .add(indexBytes(context.statePublisher().state()));
     sink.gauge("cairn_index_limit_bytes", "This member's limit on the memory of the key index.")
         .add(own.indexBytes());
     MetricSink.Values refusals =
         sink.counter(
-            "cairn_memory_refusals_total", "Writes that were refused at a limit on memory.");
+            "cairn_memory_refusals_total", "Writes refused because a memory limit was reached.");
     refusals.add(refusedPuts.count.sum(), "limit", "index");
     refusals.add(refusedGrants.count.sum(), "limit", "leases");
   }

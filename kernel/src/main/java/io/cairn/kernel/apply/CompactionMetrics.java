@@ -57,18 +57,20 @@ final class CompactionMetrics {
   void collect(MetricSink sink) {
     sink.histogram(
             "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-            "Bucketed histogram of db compaction total duration.")
+            "Time taken by each compaction of the storage engine, in milliseconds.")
         .add(durations);
     sink.histogram(
             "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
-            "Bucketed histogram of index compaction pause duration.")
+            "Time for which compaction of the key index blocked writes, in milliseconds.")
         .add(pauses);
     sink.counter(
-            "etcd_debugging_mvcc_db_compaction_keys_total", "Total number of db keys compacted.")
+            "etcd_debugging_mvcc_db_compaction_keys_total",
+            "Records that compaction has removed from the storage engine.")
         .add(freed.sum());
     sink.gauge(
             "etcd_debugging_mvcc_db_compaction_last",
-            "The unix time of the last db compaction. Resets to 0 on start.")
+            "When the last compaction ran, in Unix time; 0 if none has run since the "
+                + "member started.")
         .add(lastSeconds);
   }
 }

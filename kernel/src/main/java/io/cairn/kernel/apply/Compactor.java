@@ -243,7 +243,7 @@ public final class Compactor {
     }
     ReplicatedState state = machine;
     if (state == null) {
-      throw new IllegalStateException("compaction was raised before it was started");
+      throw new IllegalStateException("a compaction was requested before the compactor started");
     }
     boolean alone = isAlone(state, awaited ? FREED_PER_PAUSE_MIN_AWAITED : FREED_PER_PAUSE_MIN);
     if (!alone && allowance <= 0) {
@@ -333,7 +333,7 @@ public final class Compactor {
       }
     }
     if (done.dropped() > 0) {
-      flush.secureSoon();
+      flush.scheduleBarrier();
     }
     ready.forEach(waiter -> waiter.done().complete(null));
   }

@@ -112,7 +112,8 @@ final class HistoryPart {
     try {
       return RevisionKey.parse(key);
     } catch (IllegalArgumentException malformed) {
-      throw new StorageException.Damaged("table 'revisions' has a key of another kind", malformed);
+      throw new StorageException.Damaged(
+          "table 'revisions' contains a key that is not a revision", malformed);
     }
   }
 }

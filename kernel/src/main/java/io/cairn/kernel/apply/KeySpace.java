@@ -59,7 +59,7 @@ public final class KeySpace {
    * value, so that a failed compare-and-swap returns the current value however much memory other
    * requests hold.
    */
-  private static final int READ_FREELY_BYTES = 2 << 20;
+  private static final int UNCHARGED_READ_BYTES = 2 << 20;
 
   /** The memory overhead of a record. */
   private static final int RECORD_BYTES = 40;
@@ -87,7 +87,7 @@ public final class KeySpace {
   private @Nullable AnswerRoom room;
 
   private boolean complete = true;
-  private long readFreely;
+  private long unchargedBytes;
 
   /** Whether some of the entry's records are in the engine, and may have left the recent log. */
   private boolean flushedAhead;
@@ -117,7 +117,8 @@ public final class KeySpace {
 
   /** Continues from an installed snapshot, between two entries. */
   void restart(IndexWriter writer, long atRevision, long atFloor) {
-    InvariantViolation.check(nextSub == 0, "a state is installed between two entries");
+    InvariantViolation.check(
+        nextSub == 0, "no entry is being applied while a snapshot is installed");
     index = writer;
     revision = atRevision;
     compactRevision = atFloor;
@@ -151,10 +152,11 @@ public final class KeySpace {
    * @param answer the memory for its response, null if no client waits for it
    */
   void begin(@Nullable AnswerRoom answer) {
-    InvariantViolation.check(nextSub == 0, "an entry begins when the one before has ended");
+    InvariantViolation.check(
+        nextSub == 0, "the previous entry is complete before the next one begins");
     room = answer;
     complete = true;
-    readFreely = 0;
+    unchargedBytes = 0;
   }
 
   /**
@@ -388,8 +390,8 @@ public final class KeySpace {
 
     @Override
     public boolean gathered(long bytes) {
-      if (readFreely + bytes <= READ_FREELY_BYTES) {
-        readFreely += bytes;
+      if (unchargedBytes + bytes <= UNCHARGED_READ_BYTES) {
+        unchargedBytes += bytes;
         return true;
       }
       return within.take(bytes);
@@ -439,7 +441,7 @@ public final class KeySpace {
       }
     }
     for (int i = 0; i < count; i++) {
-      InvariantViolation.check(into[i] != null, "every record that the index names exists");
+      InvariantViolation.check(into[i] != null, "every record that the index refers to exists");
     }
   }
 
@@ -452,12 +454,11 @@ public final class KeySpace {
 
   /** Reports the counters. */
   void collect(MetricSink sink) {
-    sink.counter("etcd_mvcc_put_total", "Total number of puts seen by this member.").add(puts);
-    sink.counter("etcd_mvcc_delete_total", "Total number of deletes seen by this member.")
-        .add(deletions);
+    sink.counter("etcd_mvcc_put_total", "Puts that this member has applied.").add(puts);
+    sink.counter("etcd_mvcc_delete_total", "Deletes that this member has applied.").add(deletions);
     sink.gauge(
             "etcd_debugging_mvcc_total_put_size_in_bytes",
-            "The total size of put kv pairs seen by this member.")
+            "Bytes of keys and values in the puts that this member has applied.")
         .add(putBytes);
   }
 

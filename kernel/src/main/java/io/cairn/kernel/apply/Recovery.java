@@ -94,7 +94,7 @@ public final class Recovery {
    * @param witness the same witness as for {@link #run(BiConsumer)}
    */
   public void readAhead(Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {
-    InvariantViolation.check(lanes.isEmpty(), "one lane reads ahead");
+    InvariantViolation.check(lanes.isEmpty(), "only one lane reads ahead");
     Ahead begun = ahead;
     if (begun == null) {
       IndexLoader loader = index.loader(1);
@@ -129,11 +129,11 @@ public final class Recovery {
         engine.commit(List.of(EngineFlusher.number(Tables.FORMAT, FORMAT)));
       } else if (format != FORMAT) {
         throw new IllegalStateException(
-            "the engine holds layout "
+            "the storage has format "
                 + format
-                + "; this version reads layout "
+                + "; this version reads format "
                 + FORMAT
-                + "; use the version that wrote it, or begin with an empty directory");
+                + "; use the version that wrote it, or start with an empty directory");
       }
       long revision = number(view, Tables.REVISION, 1);
       registries.leases().load(view);

@@ -65,10 +65,10 @@ public final class ReplicatedState implements StateMachine {
       LeaseRegistry leases, MemberRegistry members, AlarmRegistry alarms, AccessControl access) {
 
     /** Takes over the content of {@code other}, except for access control. */
-    void become(Registries other) {
-      leases.become(other.leases);
-      members.become(other.members);
-      alarms.become(other.alarms);
+    void replaceWith(Registries other) {
+      leases.replaceWith(other.leases);
+      members.replaceWith(other.members);
+      alarms.replaceWith(other.alarms);
     }
   }
 
@@ -216,9 +216,10 @@ public final class ReplicatedState implements StateMachine {
     synchronized (this) {
       Recovery.Recovered point = received.point();
       InvariantViolation.check(
-          point.appliedIndex() > appliedIndex, "only a later state is installed");
+          point.appliedIndex() > appliedIndex,
+          "an installed snapshot is newer than the applied state");
       InvariantViolation.check(mutations.isEmpty(), "every change is submitted with its entry");
-      registries.become(received.registries());
+      registries.replaceWith(received.registries());
       try (StorageView view = received.store().engine().view()) {
         registries.access().load(view);
       }

@@ -111,6 +111,6 @@ final class TxnExecution {
   }
 
   private static InvariantViolation missing() {
-    return new InvariantViolation("an operation that is not set was proposed");
+    return new InvariantViolation("a proposed transaction contains an empty operation");
   }
 }

@@ -18,7 +18,7 @@ public final class BackupException extends IOException {
   /** The file is damaged; {@code where} and {@code what} complete the sentence. */
   public static BackupException damaged(String where, String what) {
     return new BackupException(
-        "the backup is damaged: %s: %s. Take another copy of the file, or another backup"
+        "the backup is damaged: %s: %s. Copy the file again, or use another backup"
             .formatted(where, what));
   }
 }

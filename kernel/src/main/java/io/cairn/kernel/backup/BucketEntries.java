@@ -66,7 +66,8 @@ public final class BucketEntries {
       throw child.damaged("it is empty");
     }
     if (path.size() == DEPTH_MAX) {
-      throw child.damaged("it lies below " + DEPTH_MAX + " others, so the pages form a cycle");
+      throw child.damaged(
+          "it is nested more than " + DEPTH_MAX + " levels deep, so the pages form a cycle");
     }
     path.push(new Frame(child));
   }
@@ -81,7 +82,9 @@ public final class BucketEntries {
       throw leaf.damaged(
           "entry %d of bucket '%s' is %s"
               .formatted(
-                  i, name, ofBuckets ? "no bucket" : "a bucket, which etcd has none of there"));
+                  i,
+                  name,
+                  ofBuckets ? "not a bucket" : "a nested bucket, which etcd does not use"));
     }
     present = entry;
   }
@@ -99,7 +102,7 @@ public final class BucketEntries {
   private DatabasePage.Entry present() {
     DatabasePage.Entry entry = present;
     if (entry == null) {
-      throw new IllegalStateException("an entry is asked for before the first one");
+      throw new IllegalStateException("the cursor is not positioned on an entry yet");
     }
     return entry;
   }

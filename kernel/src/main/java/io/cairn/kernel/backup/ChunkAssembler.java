@@ -77,7 +77,7 @@ final class ChunkAssembler implements PageOutput {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new InvariantViolation("every JDK offers SHA-256: " + e);
+      throw new InvariantViolation("the Java runtime does not provide SHA-256: " + e);
     }
   }
 }

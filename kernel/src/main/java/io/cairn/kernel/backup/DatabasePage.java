@@ -53,7 +53,7 @@ final class DatabasePage {
     this.branch = branch;
     this.count = Short.toUnsignedInt(held.getShort(10));
     if (Pages.HEADER_BYTES + (long) count * Pages.ELEMENT_BYTES > bytes) {
-      throw damaged("it has room for fewer than its " + count + " entries");
+      throw damaged("it is too small for its " + count + " entries");
     }
   }
 
@@ -63,7 +63,7 @@ final class DatabasePage {
     String where = "page " + Long.toUnsignedString(number);
     if (number < 2 || number >= database.pageCount()) {
       throw BackupException.damaged(
-          where, "something points to it, but the database has " + database.pageCount() + " pages");
+          where, "it is referenced, but the database has only " + database.pageCount() + " pages");
     }
     long at = number * pageBytes;
     where += " (byte " + at + ")";
@@ -71,10 +71,10 @@ final class DatabasePage {
     long overflow = Integer.toUnsignedLong(first.getInt(12));
     if (first.getLong(0) != number) {
       throw BackupException.damaged(
-          where, "it says that it is page " + Long.toUnsignedString(first.getLong(0)));
+          where, "its header has page ID " + Long.toUnsignedString(first.getLong(0)));
     }
     if (overflow >= database.pageCount() - number) {
-      throw BackupException.damaged(where, "it goes on beyond the end of the database");
+      throw BackupException.damaged(where, "it extends beyond the end of the database");
     }
     boolean branch =
         switch (first.getShort(8)) {
@@ -82,7 +82,7 @@ final class DatabasePage {
           case Pages.LEAF -> false;
           default ->
               throw BackupException.damaged(
-                  where, "it is neither leaf nor branch but of type " + first.getShort(8));
+                  where, "it is neither a leaf nor a branch; its type is " + first.getShort(8));
         };
     long bytes = (overflow + 1) * pageBytes;
     long elements =
@@ -119,18 +119,18 @@ final class DatabasePage {
     int element = element(i);
     int flags = held.getInt(element);
     if (flags != 0 && flags != Pages.BUCKET) {
-      throw damaged("entry " + i + " is of kind " + flags);
+      throw damaged("entry " + i + " has the unknown flags " + flags);
     }
     long key = element + Integer.toUnsignedLong(held.getInt(element + 4));
     long keyLength = Integer.toUnsignedLong(held.getInt(element + 8));
     long valueLength = Integer.toUnsignedLong(held.getInt(element + 12));
     long elementsEnd = Pages.HEADER_BYTES + (long) count * Pages.ELEMENT_BYTES;
     if (key < elementsEnd || key + keyLength + valueLength > bytes) {
-      throw damaged("entry " + i + " lies outside of it");
+      throw damaged("entry " + i + " lies outside the page");
     }
     if (keyLength + valueLength > ENTRY_BYTES_MAX) {
       throw new BackupException(
-          "%s: entry %d has %d bytes; Cairn takes entries of up to %d"
+          "%s: entry %d has %d bytes; Cairn supports entries of up to %d"
               .formatted(where, i, keyLength + valueLength, ENTRY_BYTES_MAX));
     }
     byte[] both = new byte[(int) (keyLength + valueLength)];

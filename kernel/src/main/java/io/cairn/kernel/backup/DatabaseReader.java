@@ -76,8 +76,8 @@ public final class DatabaseReader {
     Pages.Meta meta = newest(file, content);
     if (content / meta.pageBytes() < meta.end()) {
       throw new BackupException(
-          ("the backup is truncated: the file has %d bytes, its database %d pages of %d bytes. Take"
-                  + " another copy of the file, or another backup")
+          ("the backup is truncated: the file has %d bytes, but its database has %d "
+                  + "pages of %d bytes. Copy the file again, or use another backup")
               .formatted(size, meta.end(), meta.pageBytes()));
     }
     if (verified) {
@@ -125,7 +125,7 @@ public final class DatabaseReader {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new InvariantViolation("every JDK offers SHA-256: " + e);
+      throw new InvariantViolation("the Java runtime does not provide SHA-256: " + e);
     }
   }
 
@@ -163,10 +163,10 @@ public final class DatabaseReader {
     while (roots.next()) {
       String name = roots.key().toUtf8();
       if (roots.value().length() < Pages.BUCKET_BYTES) {
-        throw BackupException.damaged("bucket '" + name + "'", "it does not say where it begins");
+        throw BackupException.damaged("bucket '" + name + "'", "its header is incomplete");
       }
       if (found.size() == BUCKETS_MAX) {
-        throw new BackupException("the file has more buckets than any database of etcd");
+        throw new BackupException("the file has too many buckets to be an etcd database");
       }
       found.put(name, roots.value());
     }
@@ -191,9 +191,8 @@ public final class DatabaseReader {
         .max((one, other) -> Long.compareUnsigned(one.transaction(), other.transaction()))
         .orElseThrow(() ->
             new BackupException(
-                "the file is not a backup: it does not begin as a database of etcd does (or"
-                    + " its first two pages are damaged). Give a file that 'etcdctl snapshot"
-                    + " save' has written"));
+                "the file is not a backup: it has no etcd database header, or its first "
+                    + "two pages are damaged. Use a file written by 'etcdctl snapshot save'"));
   }
 
   private static boolean isSound(Pages.Meta meta) {

@@ -92,7 +92,7 @@ public final class DatabaseStream implements BackupStream {
       sent += chunk.length();
       answer.complete(new Chunk(writer.fileBytes() - sent, chunk, false));
     } else if (writer.isFinished()) {
-      InvariantViolation.check(sent == writer.fileBytes(), "a backup is as long as announced");
+      InvariantViolation.check(sent == writer.fileBytes(), "a backup has the announced length");
       end();
       log.info("successfully sent database snapshot to client", field("total-bytes", sent));
       answer.complete(new Chunk(0, chunks.digest(), true));

@@ -40,7 +40,7 @@ final class DatabaseWriter implements AutoCloseable {
 
   /** The length of the file, once it is known. */
   long fileBytes() {
-    InvariantViolation.check(measured, "the size of a backup is asked for when it is known");
+    InvariantViolation.check(measured, "a backup is measured before its size is requested");
     return end * Pages.PAGE_BYTES;
   }
 
@@ -81,7 +81,7 @@ final class DatabaseWriter implements AutoCloseable {
     if (measured) {
       InvariantViolation.check(
           nextPage == end && buckets.equals(measuredBuckets),
-          "a backup is written as it was measured");
+          "a backup is written with the layout that was measured");
     } else {
       measured = true;
       end = nextPage;

@@ -88,7 +88,7 @@ public final class AttributesPublisher {
                 log.info(
                     "published local member to cluster through raft",
                     field("local-member-id", MemberIds.text(attributes.memberId())),
-                    field("local-member-attributes", shown()));
+                    field("local-member-attributes", attributesAsText()));
                 published.complete(null);
               } else if (isOver(failure)) {
                 published.completeExceptionally(failure);
@@ -96,7 +96,7 @@ public final class AttributesPublisher {
                 log.warn(
                     "failed to publish local member to cluster through raft",
                     field("local-member-id", MemberIds.text(attributes.memberId())),
-                    field("local-member-attributes", shown()),
+                    field("local-member-attributes", attributesAsText()),
                     field("error", describe(failure)),
                     field("unreachable-members", unreached.get()));
                 var _ = scheduler.after(RETRY_NANOS, lane, this::publish);
@@ -104,7 +104,7 @@ public final class AttributesPublisher {
             });
   }
 
-  private String shown() {
+  private String attributesAsText() {
     return "{Name:%s ClientURLs:[%s]}"
         .formatted(attributes.name(), String.join(" ", attributes.clientUrls()));
   }

@@ -28,7 +28,7 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
   private static final int TAG_MEMBER = 0x1a;
   private static final int TAG_REMOVED = 0x20;
   private static final int TAG_VERSION = 0x2a;
-  private static final int TAG_TELLER = 0x30;
+  private static final int TAG_SENDER = 0x30;
   private static final int TAG_LEVEL = 0x38;
   private static final int TAG_ID = 0x08;
   private static final int TAG_ATTRIBUTES = 0x12;
@@ -46,7 +46,7 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
     }
     membership.removed().forEach(id -> MemberFormat.writeVarint(out, TAG_REMOVED, id));
     MemberFormat.writeBytes(out, TAG_VERSION, Bytes.utf8(membership.clusterVersion()));
-    MemberFormat.writeVarint(out, TAG_TELLER, memberId);
+    MemberFormat.writeVarint(out, TAG_SENDER, memberId);
     MemberFormat.writeVarint(out, TAG_LEVEL, membership.level());
     return Bytes.of(out.toByteArray());
   }
@@ -71,14 +71,14 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
         case TAG_MEMBER -> members.add(member(new WireCursor(in.bytes())));
         case TAG_REMOVED -> removed.add(in.varint());
         case TAG_VERSION -> version = in.bytes().toUtf8();
-        case TAG_TELLER -> memberId = in.varint();
+        case TAG_SENDER -> memberId = in.varint();
         case TAG_LEVEL -> level = Math.toIntExact(in.varint());
         default -> in.skip(tag);
       }
     }
     if (layout != LAYOUT) {
       throw new IllegalArgumentException(
-          "a description of a cluster in layout " + layout + "; this version reads " + LAYOUT);
+          "the cluster description has format " + layout + "; this version reads format " + LAYOUT);
     }
     return new ClusterDescription(
         clusterId, memberId, new Membership(members, removed, version, "", List.of(), level));

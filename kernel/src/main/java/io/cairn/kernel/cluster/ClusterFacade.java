@@ -179,7 +179,7 @@ public final class ClusterFacade implements ClusterService {
       if (answer instanceof PeerAnswer.Promoted(long index)) {
         return StoreFutures.then(applied(index, timeoutNanos), ready -> done(members.membership()));
       }
-      throw new IllegalArgumentException("no answer to a promotion: " + answer);
+      throw new IllegalArgumentException("unexpected response to a promotion: " + answer);
     }
   }
 

@@ -64,7 +64,7 @@ public final class MemberIds {
     try {
       return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes)).getLong();
     } catch (NoSuchAlgorithmException e) {
-      throw new InvariantViolation("every JDK offers SHA-1: " + e);
+      throw new InvariantViolation("the Java runtime does not provide SHA-1: " + e);
     }
   }
 }

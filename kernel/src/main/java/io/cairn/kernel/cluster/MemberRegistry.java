@@ -85,13 +85,13 @@ public final class MemberRegistry {
   public void load(StorageView view) {
     Membership read = read(view);
     requireKnown(read.level());
-    become(read);
+    replaceWith(read);
   }
 
   /** Takes over the content of {@code other}, when a snapshot is installed. */
-  public void become(MemberRegistry other) {
+  public void replaceWith(MemberRegistry other) {
     requireKnown(other.membership.level());
-    become(other.membership);
+    replaceWith(other.membership);
   }
 
   /** Reads the membership from {@code view}. */
@@ -114,7 +114,8 @@ public final class MemberRegistry {
           level = cursor.value().asByteBuffer().getInt();
         } else {
           InvariantViolation.check(
-              key.length() == ID_KEY_LENGTH, "a key of the member table is a kind and an id");
+              key.length() == ID_KEY_LENGTH,
+              "a key of the member table consists of a kind and an ID");
           long id = key.asByteBuffer().getLong(1);
           switch (key.byteAt(0)) {
             case MEMBER -> members.add(MemberFormat.decode(id, cursor.value()));
@@ -149,7 +150,7 @@ public final class MemberRegistry {
         batch.add(new Mutation.Delete(Tables.MEMBERS, key(MEMBER, id)));
         batch.add(new Mutation.Delete(Tables.MEMBERS, key(ANNOUNCED, id)));
         batch.add(new Mutation.Put(Tables.MEMBERS, key(REMOVED, id), Bytes.EMPTY));
-        become(membership.withRemoved(id));
+        replaceWith(membership.withRemoved(id));
       }
     }
     return null;
@@ -213,7 +214,7 @@ public final class MemberRegistry {
     Membership.Release release =
         new Membership.Release(id, attributes.version(), attributes.featureLevel());
     batch.add(new Mutation.Put(Tables.MEMBERS, key(ANNOUNCED, id), encode(release)));
-    become(membership.with(release));
+    replaceWith(membership.with(release));
     store(
         new Member(
             id, attributes.name(), present.peerUrls(), attributes.clientUrls(), present.learner()),
@@ -234,15 +235,15 @@ public final class MemberRegistry {
               Tables.MEMBERS,
               LEVEL,
               Bytes.of(ByteBuffer.allocate(Integer.BYTES).putInt(level).array())));
-      become(membership.withLevel(level));
+      replaceWith(membership.withLevel(level));
     }
   }
 
   private void requireKnown(int level) {
     if (level > newestLevel) {
       throw new IllegalStateException(
-          ("the cluster has gone on to feature level %d; this server knows levels up to %d. Start"
-                  + " a newer release%s")
+          ("the cluster uses feature level %d; this server supports levels up to %d. "
+                  + "Start a newer release%s")
               .formatted(
                   level,
                   newestLevel,
@@ -267,7 +268,7 @@ public final class MemberRegistry {
   /** Records the version that the members have agreed on. */
   public void agreeOnVersion(String version, List<Mutation> batch) {
     batch.add(new Mutation.Put(Tables.MEMBERS, CLUSTER_VERSION, Bytes.utf8(version)));
-    become(membership.withClusterVersion(version));
+    replaceWith(membership.withClusterVersion(version));
   }
 
   /** Records a downgrade to {@code target}; empty to cancel it. */
@@ -276,22 +277,23 @@ public final class MemberRegistry {
         target.isEmpty()
             ? new Mutation.Delete(Tables.MEMBERS, DOWNGRADE_TARGET)
             : new Mutation.Put(Tables.MEMBERS, DOWNGRADE_TARGET, Bytes.utf8(target)));
-    become(membership.withDowngradeTarget(target));
+    replaceWith(membership.withDowngradeTarget(target));
   }
 
   private Member require(long id) {
     return membership
         .findMember(id)
-        .orElseThrow(() -> new InvariantViolation("an accepted change concerns a member"));
+        .orElseThrow(() ->
+            new InvariantViolation("an accepted configuration change names an unknown member"));
   }
 
   private void store(Member member, List<Mutation> batch) {
     batch.add(
         new Mutation.Put(Tables.MEMBERS, key(MEMBER, member.id()), MemberFormat.encode(member)));
-    become(membership.with(member));
+    replaceWith(membership.with(member));
   }
 
-  private void become(Membership next) {
+  private void replaceWith(Membership next) {
     Membership before = membership;
     membership = next;
     for (Listener listener : listeners) {

@@ -33,13 +33,12 @@ final class PromotionMetrics {
   void collect(MetricSink sink) {
     sink.counter(
             "etcd_server_learner_promote_successes",
-            "The total number of successful learner promotions while this member is leader.")
+            "Learners that this member has promoted as leader.")
         .add(successes.sum());
     MetricSink.Values failed =
         sink.counter(
             "etcd_server_learner_promote_failures",
-            "The total number of failed learner promotions (likely learner not ready) while this"
-                + " member is leader.");
+            "Promotions that this member has refused as leader, by reason.");
     failures.forEach((reason, count) -> failed.add(count.sum(), "Reason", reason));
   }
 }

@@ -170,8 +170,7 @@ final class AuthBodies {
       case ROLE_REVOKE_PERMISSION ->
           new AuthRequest.RoleRevokePermission(
               first, new KeyRange(bytes(fields[2]), bytes(fields[3])));
-      default ->
-          throw in.malformed("this member does not know commands of the kind '" + number + "'");
+      default -> throw in.malformed("this member does not support command type '" + number + "'");
     };
   }
 
@@ -202,6 +201,6 @@ final class AuthBodies {
   }
 
   private static IllegalArgumentException readsOnly(AuthRequest request) {
-    return new IllegalArgumentException("'" + request + "' only reads, and is no command");
+    return new IllegalArgumentException("'" + request + "' is read-only and cannot be proposed");
   }
 }

@@ -227,7 +227,7 @@ final class CommandBodies {
         if (AuthBodies.has(field)) {
           yield new Auth(AuthBodies.read(field, in));
         }
-        throw in.malformed("this member does not know commands of the kind '" + field + "'");
+        throw in.malformed("this member does not support command type '" + field + "'");
       }
     };
   }

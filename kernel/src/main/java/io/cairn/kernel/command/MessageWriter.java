@@ -96,7 +96,7 @@ final class MessageWriter {
 
   /** The written bytes, which must fill the array. */
   Bytes finish() {
-    InvariantViolation.check(at == out.length, "a command is not as long as was computed");
+    InvariantViolation.check(at == out.length, "an encoded command has the computed length");
     return Bytes.of(out);
   }
 }

@@ -316,14 +316,14 @@ final class OperationCodec {
     int kind = delimitedField(in);
     WireCursor body = new WireCursor(in.bytes());
     if (in.hasMore()) {
-      throw in.malformed("an operation of a transaction is followed by something");
+      throw in.malformed("unexpected data after an operation of a transaction");
     }
     return switch (kind) {
       case OP_RANGE -> readRange(body);
       case OP_PUT -> readPut(body);
       case OP_DELETE -> readDelete(body);
       case OP_TXN -> readTxn(body);
-      default -> throw in.malformed("there is no operation of the kind '" + kind + "'");
+      default -> throw in.malformed("unknown operation type '" + kind + "'");
     };
   }
 

@@ -30,7 +30,7 @@ import java.util.function.LongSupplier;
  * </table>
  *
  * <p>Engines with smaller numbers than the one in use are former ones and are removed, as are the
- * remains of an {@link EngineExchange} that was not completed.
+ * remains of an {@link EngineSwap} that was not completed.
  *
  * <p><b>Threads.</b> {@link #open} at start; then as {@link EngineHome} says. The apply lane and
  * the snapshot lane take turns: a switch follows a completion, and the next transfer follows a
@@ -106,7 +106,7 @@ public final class EngineFolders implements EngineHome {
     try {
       return next != NONE && disk.exists(folder(next));
     } catch (IOException e) {
-      throw failed("look for the folder '" + folder(next) + "'", e);
+      throw failed("look up the directory '" + folder(next) + "'", e);
     }
   }
 
@@ -118,7 +118,7 @@ public final class EngineFolders implements EngineHome {
       }
       return opener.open(listing.make(next));
     } catch (IOException e) {
-      throw failed("make a folder for the next engine", e);
+      throw failed("create a directory for the next engine", e);
     }
   }
 
@@ -131,7 +131,7 @@ public final class EngineFolders implements EngineHome {
       disk.remove(folder(next) + COMPLETE);
       listing.removeFolder(next);
     } catch (IOException e) {
-      throw failed("remove the folder '" + folder(next) + "'", e);
+      throw failed("remove the directory '" + folder(next) + "'", e);
     }
   }
 
@@ -140,7 +140,7 @@ public final class EngineFolders implements EngineHome {
     try {
       return disk.freeBytes();
     } catch (IOException e) {
-      throw failed("ask for the free space", e);
+      throw failed("determine the free space", e);
     }
   }
 
@@ -149,26 +149,26 @@ public final class EngineFolders implements EngineHome {
     try {
       SmallFile.replace(disk, folder(next) + COMPLETE, "applied " + appliedIndex + "\n");
     } catch (IOException e) {
-      throw failed("note that '" + folder(next) + "' is complete", e);
+      throw failed("mark '" + folder(next) + "' as complete", e);
     }
   }
 
   @Override
   public Runnable switchToNext() {
-    InvariantViolation.check(next > current, "a state is installed after it was completed");
+    InvariantViolation.check(next > current, "a snapshot is complete before it is installed");
     long former = current;
     try {
       putInUse(next);
       disk.remove(folder(next) + COMPLETE);
     } catch (IOException e) {
-      throw failed("make '" + folder(next) + "' the engine in use", e);
+      throw failed("switch to the engine in '" + folder(next) + "'", e);
     }
     next = NONE;
     return () -> {
       try {
         listing.removeFolder(former);
       } catch (IOException e) {
-        throw failed("remove the folder '" + folder(former) + "'", e);
+        throw failed("remove the directory '" + folder(former) + "'", e);
       }
     };
   }
@@ -187,7 +187,7 @@ public final class EngineFolders implements EngineHome {
     String path = folder(number) + COMPLETE;
     String text = SmallFile.read(disk, path).strip();
     if (!text.matches("applied [0-9]{1,18}")) {
-      throw EngineListing.damaged(path, "'" + text + "' does not name an entry");
+      throw EngineListing.damaged(path, "'" + text + "' is not a log index");
     }
     return Long.parseLong(text.substring("applied ".length()));
   }

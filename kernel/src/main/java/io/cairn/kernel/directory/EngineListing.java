@@ -44,7 +44,7 @@ final class EngineListing {
 
   Current readCurrent() throws IOException {
     if (!hasCurrent()) {
-      throw damaged(CURRENT, "the file is missing, which names the storage in use");
+      throw damaged(CURRENT, "it is missing, so the current storage engine is unknown");
     }
     List<String> lines = SmallFile.read(disk, CURRENT).strip().lines().toList();
     String name = lines.isEmpty() ? "" : lines.getFirst();

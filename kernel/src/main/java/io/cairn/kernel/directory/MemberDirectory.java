@@ -16,10 +16,10 @@ import java.util.zip.CRC32C;
  * <table>
  *   <caption>Its content</caption>
  *   <tr><td>{@code FORMAT}</td><td>the identity of the member; read before anything else, rewritten at each start</td></tr>
- *   <tr><td>{@code CURRENT}</td><td>the name of the engine's directory in use; during an {@link EngineExchange} also its backend, which then overrides the one in FORMAT</td></tr>
+ *   <tr><td>{@code CURRENT}</td><td>the name of the engine's directory in use; during an {@link EngineSwap} also its backend, which then overrides the one in FORMAT</td></tr>
  *   <tr><td>{@code engine-<n>}</td><td>a storage engine's files</td></tr>
  *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see {@link EngineFolders}</td></tr>
- *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see {@link EngineExchange}</td></tr>
+ *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see {@link EngineSwap}</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
  *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see {@link NewDirectory}</td></tr>
  * </table>
@@ -159,10 +159,11 @@ public final class MemberDirectory {
     listing.sync();
   }
 
-  /** Makes FORMAT and CURRENT consistent after {@link EngineExchange} has put an engine in use. */
+  /** Makes FORMAT and CURRENT consistent after {@link EngineSwap} has put an engine in use. */
   void settleBackend() throws IOException {
     MemberIdentity identity =
-        read().orElseThrow(() -> new IllegalStateException("the directory has no member"));
+        read()
+            .orElseThrow(() -> new IllegalStateException("the data directory contains no member"));
     SmallFile.replace(disk, FORMAT, text(identity));
     settleCurrent();
   }
@@ -181,20 +182,20 @@ public final class MemberDirectory {
     List<String> content = disk.list(MEMBER);
     if (content.contains("snap")) {
       throw new IllegalStateException(
-          ("the data directory '%s' was written by etcd; Cairn cannot open it. Take a backup of"
-                  + " it with 'etcdctl snapshot save' and make a directory of that with 'cairnutl"
-                  + " snapshot restore'")
+          ("the data directory '%s' was written by etcd; Cairn cannot open it. Take a "
+                  + "backup of it with 'etcdctl snapshot save' and restore that with 'cairnutl "
+                  + "snapshot restore'")
               .formatted(shownPath));
     }
     if (content.contains(NewDirectory.RESTORING)) {
       throw new IllegalStateException(
-          ("restoring a backup into the data directory '%s' has not ended, or was interrupted; wait"
-                  + " for its end, or remove the directory and restore again")
+          ("a restore into the data directory '%s' is in progress or was interrupted; "
+                  + "wait for it to finish, or remove the directory and restore again")
               .formatted(shownPath));
     }
     for (String name : content) {
       if (!name.endsWith(".tmp") && !name.equals("LOCK")) {
-        throw damaged(FORMAT, "the file is missing, yet there is '" + name + "'");
+        throw damaged(FORMAT, "it is missing, although '" + name + "' exists");
       }
     }
   }
@@ -232,7 +233,7 @@ public final class MemberDirectory {
     for (String line : text.lines().toList()) {
       int space = line.indexOf(' ');
       if (space < 0) {
-        throw damaged(FORMAT, "'" + line + "' is not a name and a value");
+        throw damaged(FORMAT, "'" + line + "' is not a name followed by a value");
       }
       values.put(line.substring(0, space), line.substring(space + 1));
     }

@@ -160,7 +160,7 @@ final class HistoryPages {
   void release(int id) {
     int page = id >>> SLOT_BITS;
     int used = used(slab, page) - slots(slab, id);
-    InvariantViolation.check(used >= 0, "a history record was released twice");
+    InvariantViolation.check(used >= 0, "a history record is released only once");
     setUsed(page, used);
     if (used == 0 && page != filling) {
       discard.accept(page);

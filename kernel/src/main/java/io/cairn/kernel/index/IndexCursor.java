@@ -143,8 +143,7 @@ public final class IndexCursor {
       if (enterChild(slot[depth] + 1, livingOnly)) {
         while (Page.isInner(memory, base)) {
           path[depth] = page;
-          InvariantViolation.check(
-              enterChild(0, livingOnly), "a page that is entered has children");
+          InvariantViolation.check(enterChild(0, livingOnly), "an inner page has children");
         }
         index = -1;
         end = endOfLeaf();

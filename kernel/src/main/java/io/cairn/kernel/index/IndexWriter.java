@@ -75,7 +75,7 @@ public final class IndexWriter implements IndexReader {
    * it to {@code lease} instead of the one that it was attached to; 0 for none.
    */
   public KeyRecord put(Bytes key, long main, int sub, long lease) {
-    InvariantViolation.check(!key.isEmpty(), "a key is not empty");
+    InvariantViolation.check(!key.isEmpty(), "the key is not empty");
     newest = Math.max(newest, main);
     byte[] array = key.array();
     int leaf = editor.descend(array, key.offset(), key.length());
@@ -141,14 +141,14 @@ public final class IndexWriter implements IndexReader {
     long mod = Page.mod(s, b, row);
     int oldSub = Page.sub(s, b, row);
     InvariantViolation.check(
-        mod < main || (mod == main && oldSub < sub), "the revisions of a key must ascend");
+        mod < main || (mod == main && oldSub < sub), "the revisions of a key ascend");
     return history.push(
         Page.create(s, b, row), mod, Page.version(s, b, row), oldSub, Page.link(s, b, row));
   }
 
   /** Makes the batch visible to readers as the state of {@code revision}, and begins another. */
   public IndexRoot publish(long revision) {
-    InvariantViolation.check(revision >= newest, "a batch is published as its newest revision");
+    InvariantViolation.check(revision >= newest, "a batch is published at its newest revision");
     newest = revision;
     return index.publish(editor.root(), revision);
   }

@@ -64,7 +64,8 @@ public final class KeyIndex implements AutoCloseable {
    */
   public IndexLoader loader(int partitions) {
     InvariantViolation.check(
-        published.revision() == 0 && slab.pagesUsed() == 2, "only an empty index is loaded");
+        published.revision() == 0 && slab.pagesUsed() == 2,
+        "the index is empty before it is loaded");
     return new IndexLoader(this, slab, editor, leased, reclamation.batch(), partitions);
   }
 
@@ -168,7 +169,7 @@ public final class KeyIndex implements AutoCloseable {
   @Override
   public void close() {
     InvariantViolation.check(
-        reclamation.readers().open() == 0, "an index is closed after its last view");
+        reclamation.readers().open() == 0, "all views are closed before the index");
     slab.close();
   }
 }

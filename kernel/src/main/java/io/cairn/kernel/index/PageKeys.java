@@ -132,7 +132,7 @@ final class PageKeys {
       long row = b + Page.HEADER + (long) middle * size;
       int compared = Integer.compare(start, s.getSortedInt(row) ^ Integer.MIN_VALUE);
       if (compared == 0) {
-        compared = compareBehindStart(slab, s, b, row, key, from, rest);
+        compared = compareAfterStart(slab, s, b, row, key, from, rest);
       }
       if (compared == 0) {
         return middle;
@@ -153,7 +153,7 @@ final class PageKeys {
   }
 
   /** Compares a key with the key of a row. Their prefix and start are known to be equal. */
-  private static int compareBehindStart(
+  private static int compareAfterStart(
       PageSlab slab, PageMemory s, long b, long row, byte[] key, int from, int length) {
     int rowLength = suffixLength(s, row);
     int common = Math.min(length, rowLength) - Page.START;

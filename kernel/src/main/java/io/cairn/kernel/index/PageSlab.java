@@ -36,7 +36,7 @@ final class PageSlab implements AutoCloseable {
     if (freeCount > 0) {
       return free[--freeCount];
     }
-    InvariantViolation.check(fresh < PAGES_MAX, "the key index cannot grow beyond 64 GiB");
+    InvariantViolation.check(fresh < PAGES_MAX, "the key index stays below 64 GiB");
     if (fresh >>> CHUNK_BITS == chunks.length) {
       PageMemory[] grown = Arrays.copyOf(chunks, chunks.length + 1);
       grown[chunks.length] = new PageMemory(arena.allocate(CHUNK_BYTES, 64));

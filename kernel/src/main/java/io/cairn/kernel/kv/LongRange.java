@@ -91,11 +91,11 @@ final class LongRange implements LongRangeResult {
 
   /** Reads the range, or measures it. */
   CompletableFuture<RangeAnswer> answer() {
-    readOn();
+    readNext();
     return answer;
   }
 
-  private void readOn() {
+  private void readNext() {
     reads.readPart(
         caller,
         this::read,
@@ -124,7 +124,7 @@ final class LongRange implements LongRangeResult {
         new RangeReader(view.keys(), RangePages.rest(request, place, left), at)
             .readSome(records, Scale.bytes(PART_BYTES));
     if (left > 0 && kvs != null && kvs.isEmpty()) {
-      throw new IllegalStateException("the last " + left + " of " + count + " keys are not there");
+      throw new IllegalStateException("the last " + left + " of " + count + " keys are missing");
     }
     return kvs;
   }
@@ -152,11 +152,11 @@ final class LongRange implements LongRangeResult {
               close();
               answer.completeExceptionally(refusal);
             } else {
-              goOn();
+              proceed();
             }
           });
     } else if (all == null || left > 0) {
-      goOn();
+      proceed();
     } else {
       close();
       answer.complete(new RangeResult(header(), all, more(), count));
@@ -182,9 +182,9 @@ final class LongRange implements LongRangeResult {
     return all;
   }
 
-  private void goOn() {
+  private void proceed() {
     if (left > 0) {
-      readOn();
+      readNext();
       return;
     }
     // The range is measured; the transport asks for the parts from here on.
@@ -210,7 +210,7 @@ final class LongRange implements LongRangeResult {
     fieldBytes = 0;
     place = request.range().key();
     pin = null;
-    readOn();
+    readNext();
   }
 
   @Override

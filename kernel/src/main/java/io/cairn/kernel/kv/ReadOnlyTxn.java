@@ -115,6 +115,6 @@ final class ReadOnlyTxn {
     if (operation instanceof RangeRequest range) {
       return range;
     }
-    throw new InvariantViolation("a transaction that only reads has something else in it");
+    throw new InvariantViolation("a read-only transaction contains a write");
   }
 }

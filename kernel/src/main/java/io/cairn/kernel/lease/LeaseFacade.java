@@ -306,7 +306,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         return CompletableFuture.completedFuture(
             new KeptAlive(memberStatus.header(revision), id, ttl));
       }
-      throw new IllegalArgumentException("no answer to a keep-alive: " + answer);
+      throw new IllegalArgumentException("unexpected response to a keep-alive: " + answer);
     }
   }
 
@@ -344,7 +344,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
             : CompletableFuture.completedFuture(
                 new TimeToLive(header(), id, ttl, granted, List.of()));
       }
-      throw new IllegalArgumentException("no answer about a lease's time: " + answer);
+      throw new IllegalArgumentException(
+          "unexpected response to a time-to-live request: " + answer);
     }
 
     private CompletableFuture<TimeToLive> withKeys(long ttl, long granted) {

@@ -29,17 +29,19 @@ final class LeaseMetrics implements LeaseRegistry.Listener {
   public void checkpointed(Lease lease) {}
 
   void collect(MetricSink sink, long renewals, long expired) {
-    sink.counter("etcd_debugging_lease_granted_total", "The total number of granted leases.")
-        .add(granted.sum());
-    sink.counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.")
+    sink.counter("etcd_debugging_lease_granted_total", "Leases granted.").add(granted.sum());
+    sink.counter(
+            "etcd_debugging_lease_revoked_total", "Leases revoked, including those that expired.")
         .add(revoked.sum());
     sink.counter(
             "etcd_debugging_lease_renewed_total",
-            "The number of renewed leases seen by the leader.")
+            "Keep-alives that this member has served as leader.")
         .add(renewals);
-    sink.counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.")
+    sink.counter(
+            "etcd_debugging_server_lease_expired_total",
+            "Leases that this member has expired as leader.")
         .add(expired);
-    sink.histogram("etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.")
+    sink.histogram("etcd_debugging_lease_ttl_total", "The TTLs of granted leases, in seconds.")
         .add(ttlSeconds);
   }
 }

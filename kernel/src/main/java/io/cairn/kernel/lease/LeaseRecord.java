@@ -36,7 +36,7 @@ public final class LeaseRecord {
   public static Lease decode(Bytes key, Bytes value) {
     if (key.length() != Long.BYTES) {
       throw new IllegalArgumentException(
-          "a stored lease has a key of 8 bytes, not '" + key.length() + "'");
+          "the key of a stored lease has " + key.length() + " bytes instead of 8");
     }
     long id = 0;
     for (int i = 0; i < Long.BYTES; i++) {

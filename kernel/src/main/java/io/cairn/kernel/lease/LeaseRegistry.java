@@ -91,7 +91,7 @@ public final class LeaseRegistry {
    * of a member that does not lead. A follower keeps no deadlines, and a later leader restarts all
    * of them.
    */
-  public void become(LeaseRegistry other) {
+  public void replaceWith(LeaseRegistry other) {
     synchronized (leases) {
       leases.clear();
       leases.putAll(other.leases);

@@ -49,7 +49,7 @@ public final class AlarmRegistry {
   }
 
   /** Takes over the content of {@code other}. */
-  public void become(AlarmRegistry other) {
+  public void replaceWith(AlarmRegistry other) {
     raised = other.raised;
   }
 
@@ -61,7 +61,8 @@ public final class AlarmRegistry {
       while (cursor.next()) {
         ByteBuffer key = cursor.key().asByteBuffer();
         InvariantViolation.check(
-            key.remaining() == 1 + Long.BYTES, "a key of the alarm table is a kind and an id");
+            key.remaining() == 1 + Long.BYTES,
+            "a key of the alarm table consists of a kind and an ID");
         alarms.add(new Alarm(key.getLong(1), kind(key.get(0))));
       }
     }

@@ -84,10 +84,11 @@ public final class HistoryComparison {
   /** Serves a request of the leader. */
   public CompletionStage<PeerAnswer> answer(PeerRequest.CompactionHash question) {
     Outcome hash = hashes.find(question.revision());
-    return CompletableFuture.completedFuture(hash == null ? new PeerAnswer.NotNow() : wire(hash));
+    return CompletableFuture.completedFuture(
+        hash == null ? new PeerAnswer.NotNow() : toResponse(hash));
   }
 
-  private static CompactionHash wire(Outcome hash) {
+  private static CompactionHash toResponse(Outcome hash) {
     return new CompactionHash(hash.hash(), hash.compactRevision());
   }
 
@@ -111,7 +112,7 @@ public final class HistoryComparison {
             .thenAcceptAsync(
                 hashes -> {
                   boolean differs =
-                      judge(own, hashes, context.options().cluster().corruptionAlarms());
+                      reportDiverged(own, hashes, context.options().cluster().corruptionAlarms());
                   boolean all = hashes.known().size() == hashes.members();
                   if (all && hashes.members() > 1) {
                     context
@@ -134,7 +135,8 @@ public final class HistoryComparison {
     }
     CompletableFuture<?> compared =
         context.memberStatus().leadership().self()
-            ? compareContent().thenAccept(content -> judge(content.own(), content.hashes(), true))
+            ? compareContent()
+                .thenAccept(content -> reportDiverged(content.own(), content.hashes(), true))
             : CompletableFuture.completedFuture(null);
     var _ =
         compared.whenCompleteAsync(
@@ -143,7 +145,7 @@ public final class HistoryComparison {
                 context
                     .log()
                     .warn(
-                        "the members' data could not be compared; it will be tried again",
+                        "cannot compare the data of the members; retrying later",
                         field("error", String.valueOf(StoreFutures.cause(failure).getMessage())));
               }
               context
@@ -205,7 +207,7 @@ public final class HistoryComparison {
   private CompletableFuture<Hashes> ask(Outcome own, PeerRequest question, long timeoutNanos) {
     Map<Long, CompletableFuture<PeerAnswer>> answers = new TreeMap<>();
     long self = context.options().memberId();
-    answers.put(self, CompletableFuture.completedFuture(wire(own)));
+    answers.put(self, CompletableFuture.completedFuture(toResponse(own)));
     for (Member member : members.membership().members()) {
       if (member.id() != self) {
         answers.put(
@@ -230,7 +232,7 @@ public final class HistoryComparison {
   }
 
   /** Reports members at fault; returns whether there are any. */
-  private boolean judge(Outcome own, Hashes hashes, boolean raisesAlarms) {
+  private boolean reportDiverged(Outcome own, Hashes hashes, boolean raisesAlarms) {
     List<Long> atFault = atFault(hashes.known(), hashes.members());
     if (!atFault.isEmpty()) {
       report(own.hashRevision(), hashes.known(), atFault, raisesAlarms);

@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.text.JsonString;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -13,13 +14,13 @@ final class Json {
 
   /** Adds a string. */
   Json text(String name, String value) {
-    return member(name, quoted(value));
+    return member(name, JsonString.quote(value));
   }
 
   /** Adds a list of strings. */
   Json texts(String name, List<String> values) {
     return member(
-        name, values.stream().map(Json::quoted).collect(Collectors.joining(",", "[", "]")));
+        name, values.stream().map(JsonString::quote).collect(Collectors.joining(",", "[", "]")));
   }
 
   /** Adds an unsigned number. */
@@ -48,22 +49,7 @@ final class Json {
     if (out.length() > 1) {
       out.append(',');
     }
-    out.append(quoted(name)).append(':').append(value);
+    out.append(JsonString.quote(name)).append(':').append(value);
     return this;
-  }
-
-  private static String quoted(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        quoted.append('\\').append(c);
-      } else if (c < ' ') {
-        quoted.append(String.format("\\u%04x", (int) c));
-      } else {
-        quoted.append(c);
-      }
-    }
-    return quoted.append('"').toString();
   }
 }

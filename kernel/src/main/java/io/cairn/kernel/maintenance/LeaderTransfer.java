@@ -40,7 +40,7 @@ final class LeaderTransfer {
    * Transfers leadership before this member stops, to the connected voter with the longest log.
    * Completes at once if this member does not lead or no voter is connected.
    */
-  CompletionStage<Void> away() {
+  CompletionStage<Void> beforeStop() {
     ConsensusStatus status = consensus.status();
     if (!memberStatus.leadership().self()) {
       log.info("skipped leadership transfer; local server is not leader");

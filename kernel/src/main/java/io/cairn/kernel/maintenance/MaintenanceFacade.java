@@ -95,7 +95,7 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   /** Transfers leadership before this member stops; completes at once if it does not lead. */
   public CompletionStage<Void> handOver() {
-    return transfer.away();
+    return transfer.beforeStop();
   }
 
   @Override

@@ -94,16 +94,15 @@ public final class ApplyMetrics {
   public void collect(MetricSink sink) {
     times.collect(
         sink.histogram(
-            "etcd_server_apply_duration_seconds",
-            "The latency distributions of v2 apply called by backend."),
+            "etcd_server_apply_duration_seconds", "Time taken to apply a request, by operation."),
         "op",
         "version",
         "v3");
     sink.counter(
             "etcd_server_slow_apply_total",
-            "The total number of slow apply requests (likely overloaded from slow disk).")
+            "Requests whose apply time exceeded the warning threshold.")
         .add(slow.sum());
-    sink.counter("etcd_mvcc_txn_total", "Total number of txns seen by this member.")
+    sink.counter("etcd_mvcc_txn_total", "Transactions that this member has executed.")
         .add(times.count(OperationKind.TXN));
   }
 }

@@ -82,7 +82,8 @@ public enum OperationKind {
           AuthRequest.UserList _,
           AuthRequest.RoleGet _,
           AuthRequest.RoleList _ ->
-          throw new IllegalArgumentException("'" + request + "' only reads, and is no command");
+          throw new IllegalArgumentException(
+              "'" + request + "' is read-only and cannot be proposed");
     };
   }
 }

@@ -100,28 +100,27 @@ public final class RequestMetrics {
   public void collect(MetricSink sink) {
     times.collect(
         sink.histogram(
-            "etcd_server_request_duration_seconds", "Response latency distribution in seconds."),
+            "etcd_server_request_duration_seconds",
+            "Time from the arrival of a request to its response."),
         "type");
     MetricSink.Distributions rangeTimes =
-        sink.histogram(
-            "etcd_server_range_duration_seconds", "The latency distributions of txn.Range");
+        sink.histogram("etcd_server_range_duration_seconds", "Time taken to read a range.");
     rangeTimes.add(refusedRanges, "success", "false");
     rangeTimes.add(ranges, "success", "true");
-    sink.histogram(
-            "etcd_mvcc_hash_duration_seconds",
-            "The latency distribution of storage hash operation.")
+    sink.histogram("etcd_mvcc_hash_duration_seconds", "Time taken to hash the whole store.")
         .add(hashes);
     sink.histogram(
-            "etcd_mvcc_hash_rev_duration_seconds",
-            "The latency distribution of storage hash by revision operation.")
+            "etcd_mvcc_hash_rev_duration_seconds", "Time taken to hash the store up to a revision.")
         .add(revisionHashes);
     sink.histogram(
             "etcd_disk_backend_snapshot_duration_seconds",
-            "The latency distribution of backend snapshots.")
+            "Time taken to send a backup to a client.")
         .add(backups);
-    sink.counter("etcd_mvcc_range_total", "Total number of ranges seen by this member.")
+    sink.counter("etcd_mvcc_range_total", "Range requests that this member has served.")
         .add(times.count(OperationKind.RANGE));
-    sink.counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.")
+    sink.counter(
+            "etcd_server_proposals_failed_total",
+            "Proposals of this member that failed or timed out.")
         .add(failedProposals.sum());
   }
 }

@@ -127,8 +127,7 @@ public final class EngineCopy {
     }
     if (theirs.next()) {
       throw new IllegalStateException(
-          "the copy of table '%s' has more than the original, key %s"
-              .formatted(table.name(), theirs.key()));
+          "the copy of table '%s' has the extra key %s".formatted(table.name(), theirs.key()));
     }
   }
 

@@ -4,7 +4,7 @@
  *
  * <p>All backends hold the same tables with the same content, so nothing is converted: two engines
  * are equal if all keys and values are. This package does not know backends or directories; {@link
- * io.cairn.kernel.directory.EngineExchange} handles the directory. Start reading at {@link
+ * io.cairn.kernel.directory.EngineSwap} handles the directory. Start reading at {@link
  * io.cairn.kernel.migration.EngineCopy}.
  */
 @NullMarked

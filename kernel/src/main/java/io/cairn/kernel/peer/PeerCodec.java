@@ -67,10 +67,10 @@ final class PeerCodec {
         case CONTENT_HASH -> new PeerRequest.ContentHash(in.getLong());
         case MEMORY_LIMITS -> new PeerRequest.MemoryLimits();
         case TRACE -> new PeerRequest.Trace(in.getLong(), US_ASCII.decode(in).toString());
-        default -> throw new IllegalArgumentException("a request of unknown kind " + kind);
+        default -> throw new IllegalArgumentException("unknown request type " + kind);
       };
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("a request is cut short", e);
+      throw new IllegalArgumentException("the request is truncated", e);
     }
   }
 
@@ -106,10 +106,10 @@ final class PeerCodec {
         case MEMORY_LIMITS -> new PeerAnswer.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
         case NOT_NOW -> new PeerAnswer.NotNow();
-        default -> throw new IllegalArgumentException("an answer of unknown kind " + kind);
+        default -> throw new IllegalArgumentException("unknown response type " + kind);
       };
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("an answer is cut short", e);
+      throw new IllegalArgumentException("the response is truncated", e);
     }
   }
 
@@ -148,7 +148,7 @@ final class PeerCodec {
     for (long i = 0; i < count; i++) {
       int length = in.getInt();
       if (length < 0 || length > in.remaining()) {
-        throw new IllegalArgumentException("a key of " + length + " bytes");
+        throw new IllegalArgumentException("invalid key length " + length + " bytes");
       }
       byte[] key = new byte[length];
       in.get(key);
@@ -169,12 +169,12 @@ final class PeerCodec {
   private static ByteBuffer open(Bytes message) {
     ByteBuffer in = message.asByteBuffer();
     if (in.remaining() < HEAD_BYTES) {
-      throw new IllegalArgumentException("a message between members is cut short");
+      throw new IllegalArgumentException("the peer message is truncated");
     }
     byte version = in.get();
     if (version != VERSION) {
       throw new IllegalArgumentException(
-          "a message between members of version " + version + "; this version reads " + VERSION);
+          "the peer message has version " + version + "; this member reads version " + VERSION);
     }
     return in;
   }

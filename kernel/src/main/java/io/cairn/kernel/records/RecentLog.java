@@ -109,7 +109,7 @@ public final class RecentLog {
 
   private RecentChunk chunkFor(long main, int sub, int frame) {
     boolean follows = main == lastMain ? sub == lastSub + 1 : main == lastMain + 1 && sub == 0;
-    InvariantViolation.check(follows, "records must be appended in order, without gaps");
+    InvariantViolation.check(follows, "records are appended in order, without gaps");
     if (chunks.length > 0) {
       RecentChunk last = chunks[chunks.length - 1];
       if (last.fits(frame)) {

@@ -71,7 +71,7 @@ public final class RecordFormat {
               + name
               + "' has checksum "
               + Integer.toHexString(computed)
-              + " where "
+              + ", but "
               + Integer.toHexString(stored)
               + " was stored");
     }

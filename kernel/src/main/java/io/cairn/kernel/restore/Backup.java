@@ -58,8 +58,7 @@ public final class Backup {
   public static Backup open(DatabaseReader database) throws IOException {
     if (!database.buckets().contains(KEY)) {
       throw new BackupException(
-          "the file is a database, but not of etcd: it has no bucket 'key', only "
-              + database.buckets());
+          "the file is not an etcd database: it has no bucket 'key', only " + database.buckets());
     }
     return new Backup(database);
   }
@@ -109,7 +108,8 @@ public final class Backup {
     BucketEntries entries = database.entries(bucket);
     while (entries.next()) {
       if (found.size() == SMALL_MAX) {
-        throw BackupException.damaged("bucket '" + bucket + "'", "it has more entries than can be");
+        throw BackupException.damaged(
+            "bucket '" + bucket + "'", "it has more entries than allowed");
       }
       found.put(entries.key().toUtf8(), entries.value());
     }
@@ -135,7 +135,7 @@ public final class Backup {
     BucketEntries entries = database.entries(ALARM);
     while (entries.next()) {
       if (found.size() == SMALL_MAX) {
-        throw BackupException.damaged("bucket 'alarm'", "it has more entries than can be");
+        throw BackupException.damaged("bucket 'alarm'", "it has more entries than allowed");
       }
       found.add(alarm(entries.key()));
     }
@@ -158,7 +158,7 @@ public final class Backup {
       if (kind == 1 || kind == 2) {
         return new Alarm(member, kind == 1 ? Alarm.Kind.NOSPACE : Alarm.Kind.CORRUPT);
       }
-      throw new IllegalArgumentException("an alarm of kind " + kind);
+      throw new IllegalArgumentException("unknown alarm type " + kind);
     } catch (IllegalArgumentException e) {
       throw BackupException.damaged("bucket 'alarm'", String.valueOf(e.getMessage()));
     }

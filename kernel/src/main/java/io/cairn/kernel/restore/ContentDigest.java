@@ -20,7 +20,7 @@ final class ContentDigest {
     try {
       sha = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new InvariantViolation("every JDK offers SHA-256: " + e);
+      throw new InvariantViolation("the Java runtime does not provide SHA-256: " + e);
     }
   }
 

@@ -94,7 +94,7 @@ final class HistoryEntries {
                 && content.createRevision() > 0
                 && content.createRevision() <= at.main();
     if (content.key().isEmpty() || !sound) {
-      throw damaged("its key, revisions and version contradict each other");
+      throw damaged("its key, revisions and version are inconsistent");
     }
   }
 

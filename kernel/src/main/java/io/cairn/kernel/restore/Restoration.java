@@ -228,7 +228,7 @@ public final class Restoration {
     if (mutation instanceof Mutation.Put put) {
       return put;
     }
-    throw new InvariantViolation("a store that begins has nothing to delete");
+    throw new InvariantViolation("a restored store has no keys to delete");
   }
 
   /** The result of applying the entries that add the founders. */
@@ -237,7 +237,7 @@ public final class Restoration {
     MemberRegistry registry = new MemberRegistry();
     for (ConfigurationChange founder : founders) {
       Reason refusal = registry.apply(founder, rows);
-      InvariantViolation.check(refusal == null, "founders are different members");
+      InvariantViolation.check(refusal == null, "the initial members are distinct");
     }
     if (hasUsers) {
       registry.raiseLevel(FeatureLevel.ACCESS_CONTROL, rows);
@@ -294,7 +294,7 @@ public final class Restoration {
             && remaining >= 0
             && remaining <= ttl;
     if (!sound) {
-      throw BackupException.damaged("the lease " + key, "its id and times contradict each other");
+      throw BackupException.damaged("the lease " + key, "its ID and TTLs are inconsistent");
     }
     return new LeaseRegistry.Lease(id, ttl, remaining, GRANT_INDEX);
   }

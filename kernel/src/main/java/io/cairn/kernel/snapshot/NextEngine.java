@@ -39,7 +39,7 @@ final class NextEngine {
   /**
    * The extra free space, in percent, that a transfer needs after an earlier one filled the disk.
    */
-  private static final int MORE_PER_CENT = 10;
+  private static final int HEADROOM_PERCENT = 10;
 
   /**
    * Each refusal reduces the required space by one part in this many. The leader asks once a
@@ -119,12 +119,12 @@ final class NextEngine {
     long needed;
     synchronized (this) {
       if (busy) {
-        throw new IllegalStateException("one state is received at a time");
+        throw new IllegalStateException("another snapshot is already being received");
       }
       busy = true;
       left = open;
       open = null;
-      needed = tookBytes + tookBytes / 100 * MORE_PER_CENT;
+      needed = tookBytes + tookBytes / 100 * HEADROOM_PERCENT;
     }
     boolean begun = false;
     try {
@@ -133,8 +133,8 @@ final class NextEngine {
       if (freeBytes < needed) {
         refused();
         throw new IllegalStateException(
-            ("the disk has %d MiB free, but the state of the cluster needs more than %d MiB: free"
-                    + " some space, and the transfer begins by itself")
+            ("the disk has %d MiB free, but the snapshot needs more than %d MiB; free "
+                    + "some space, and the transfer is retried automatically")
                 .formatted(freeBytes >> 20, needed >> 20));
       }
       long committedIndex = committed.getAsLong();
@@ -161,7 +161,7 @@ final class NextEngine {
     @Nullable StorageEngine engine = left;
     try {
       engine = engine == null ? home.openNext() : engine;
-      ResumePoint progress = IncomingState.progressOf(engine, cluster);
+      ResumePoint progress = IncomingSnapshot.progressOf(engine, cluster);
       if (progress != null) {
         return new Opened(engine, progress);
       }
@@ -169,7 +169,7 @@ final class NextEngine {
       throw inUse;
     } catch (StorageException unusable) {
       log.warn(
-          "cannot resume an interrupted state transfer; it begins anew",
+          "cannot resume an interrupted snapshot transfer; starting over",
           field("error", unusable.toString()));
     }
     if (engine != null) {
@@ -211,7 +211,7 @@ final class NextEngine {
         }
       }
     } catch (StorageException e) {
-      reportLeft(e);
+      logFailedRemoval(e);
     } finally {
       release();
     }
@@ -243,17 +243,20 @@ final class NextEngine {
     }
     try {
       discard(left);
-      log.info("removed an interrupted state transfer: the log has brought the member up to date");
+      log.info(
+          "removed an interrupted snapshot transfer, because the member has caught up from"
+              + " the log");
     } catch (StorageException e) {
-      reportLeft(e);
+      logFailedRemoval(e);
     } finally {
       release();
     }
   }
 
   /** Remains only waste space, and the next transfer tries again to remove them. */
-  private void reportLeft(StorageException failure) {
-    log.warn("failed to remove an interrupted state transfer", field("error", failure.toString()));
+  private void logFailedRemoval(StorageException failure) {
+    log.warn(
+        "failed to remove an interrupted snapshot transfer", field("error", failure.toString()));
   }
 
   private void discard(@Nullable StorageEngine engine) {

@@ -53,7 +53,10 @@ final class PartFormat {
       long version = in.varint();
       if (version != VERSION) {
         throw in.malformed(
-            "the sender uses format " + version + " of states; this version reads " + VERSION);
+            "the sender uses snapshot format "
+                + version
+                + "; this version reads format "
+                + VERSION);
       }
       long cluster = in.varint();
       long sender = in.varint();
@@ -113,12 +116,12 @@ final class PartFormat {
   static WireCursor open(Bytes part) {
     int length = part.length() - PartWriter.CHECKSUM_BYTES;
     if (length <= 0) {
-      throw new IllegalArgumentException("a part of a state has only " + part.length() + " bytes");
+      throw new IllegalArgumentException("a snapshot part has only " + part.length() + " bytes");
     }
     CRC32C crc = new CRC32C();
     crc.update(part.array(), part.offset(), length);
     if (part.slice(length, part.length()).asByteBuffer().getInt() != (int) crc.getValue()) {
-      throw new IllegalArgumentException("a part of a state does not match its checksum");
+      throw new IllegalArgumentException("a snapshot part does not match its checksum");
     }
     return new WireCursor(part.slice(0, length));
   }

@@ -55,7 +55,7 @@
  * last part. It is rebuilt only if survivors show that records must be removed.
  *
  * <p>This package must never know how parts are transported, or when a transfer is needed. Start at
- * {@link io.cairn.kernel.snapshot.StateTransfers}.
+ * {@link io.cairn.kernel.snapshot.EngineSnapshots}.
  */
 @NullMarked
 package io.cairn.kernel.snapshot;

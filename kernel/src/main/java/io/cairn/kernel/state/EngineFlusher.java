@@ -50,10 +50,10 @@ public final class EngineFlusher implements FlushedEngine {
   private static final long MUTATION_BYTES = 256;
 
   /**
-   * See {@link #secureSoon}. Under load, the barriers that are triggered by bytes are more
+   * See {@link #scheduleBarrier}. Under load, the barriers that are triggered by bytes are more
    * frequent.
    */
-  private static final long SECURED_AFTER_NANOS = 5_000_000_000L;
+  private static final long BARRIER_DELAY_NANOS = 5_000_000_000L;
 
   /** A published state, the small changes that came with it, and the size of their commands. */
   private record Unit(State state, List<Mutation> mutations, long commandBytes, long sequence) {}
@@ -77,7 +77,7 @@ public final class EngineFlusher implements FlushedEngine {
   // Written under the lock of the queue, read by the publishing lane without it: a stale value only
   // delays a commit.
   private volatile long queuedMutationBytes;
-  private boolean hurried;
+  private boolean isFlushRequested;
   private boolean timed;
   private State newest;
 
@@ -123,7 +123,7 @@ public final class EngineFlusher implements FlushedEngine {
     // is kept until the first barrier, which is cheap here because nothing has been written yet.
     this.durableIndex = 0;
     this.bytesSinceBarrier = ENTRY_BYTES;
-    lane.execute(this::secureRecovered);
+    lane.execute(this::barrierAfterRecovery);
   }
 
   /**
@@ -140,7 +140,7 @@ public final class EngineFlusher implements FlushedEngine {
       }
       newest = state;
       if (queuedOperations >= options.operations() || recent.unflushedBytes() >= options.bytes()) {
-        hurry();
+        requestFlush();
       } else if (!timed) {
         timed = true;
         var _ = scheduler.after(options.millis() * 1_000_000L, lane, this::runTimed);
@@ -202,9 +202,9 @@ public final class EngineFlusher implements FlushedEngine {
    * barrier by their bytes, but an engine that frees space by merging files can start only after
    * the deletions are in a file.
    */
-  public void secureSoon() {
+  public void scheduleBarrier() {
     long seen = barrierCount;
-    var _ = scheduler.after(SECURED_AFTER_NANOS, lane, () -> secureUnlessSecured(seen));
+    var _ = scheduler.after(BARRIER_DELAY_NANOS, lane, () -> barrierUnlessDone(seen));
   }
 
   /** The number of records and mutations that wait for the engine. */
@@ -219,7 +219,7 @@ public final class EngineFlusher implements FlushedEngine {
     synchronized (queue) {
       CompletableFuture<Void> flushed = new CompletableFuture<>();
       waiters.add(new Waiter(submitted, flushed));
-      hurry();
+      requestFlush();
       return flushed;
     }
   }
@@ -286,13 +286,13 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  private void secureRecovered() {
+  private void barrierAfterRecovery() {
     synchronized (commits) {
       barrier();
     }
   }
 
-  private void secureUnlessSecured(long seen) {
+  private void barrierUnlessDone(long seen) {
     synchronized (commits) {
       if (barrierCount == seen) {
         barrier();
@@ -300,16 +300,16 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  private void hurry() {
-    if (!hurried) {
-      hurried = true;
+  private void requestFlush() {
+    if (!isFlushRequested) {
+      isFlushRequested = true;
       lane.execute(this::run);
     }
   }
 
   private void run() {
     synchronized (queue) {
-      hurried = false;
+      isFlushRequested = false;
     }
     flushNow();
   }

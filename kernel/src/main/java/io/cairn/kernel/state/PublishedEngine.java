@@ -64,16 +64,16 @@ public final class PublishedEngine implements StorageEngine {
 
   @Override
   public void commit(List<Mutation> batch) {
-    throw new InvariantViolation("only the flush lane commits");
+    throw new InvariantViolation("a commit was attempted outside the flush lane");
   }
 
   @Override
   public void barrier() {
-    throw new InvariantViolation("only the flush lane makes barriers");
+    throw new InvariantViolation("a barrier was attempted outside the flush lane");
   }
 
   @Override
   public void close() {
-    throw new InvariantViolation("an engine is closed with its store");
+    throw new InvariantViolation("a published engine cannot be closed separately from its store");
   }
 }

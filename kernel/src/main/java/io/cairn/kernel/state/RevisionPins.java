@@ -87,7 +87,7 @@ public final class RevisionPins {
   public synchronized long freeable(long compactRevision) {
     long now = time.nanos();
     long written = statePublisher.state().recent().end();
-    pins.removeIf(pin -> pin.revision < compactRevision && pin.isGivenUp(now, written));
+    pins.removeIf(pin -> pin.revision < compactRevision && pin.isExpired(now, written));
     return pins.stream().mapToLong(Pin::revision).reduce(compactRevision, Math::min);
   }
 
@@ -135,7 +135,7 @@ public final class RevisionPins {
       }
     }
 
-    private boolean isGivenUp(long now, long written) {
+    private boolean isExpired(long now, long written) {
       if (!overtaken) {
         overtaken = true;
         overtakenNanos = now;

@@ -39,7 +39,7 @@ public final class StatePublisher {
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
   // Guarded by `waiters`. The number of waiters at which to prune next: twice what the last pruning
   // left.
-  private int lookAt = Scale.count(WAITERS_KEPT);
+  private int pruneThreshold = Scale.count(WAITERS_KEPT);
   // Written under the lock of `waiters`, read without it. Publish sees a waiter that was added
   // before its check, and a waiter that is added later checks the state itself.
   private volatile boolean anyWaiters;
@@ -145,12 +145,12 @@ public final class StatePublisher {
 
   /** Removes the waiters whose callers are gone, if enough waiters have accumulated. */
   private List<Waiter> removeEnded() {
-    if (waiters.size() < lookAt) {
+    if (waiters.size() < pruneThreshold) {
       return List.of();
     }
     List<Waiter> gone = new ArrayList<>();
     waiters.removeIf(waiter -> waiter.ended().getAsBoolean() && gone.add(waiter));
-    lookAt = Math.max(Scale.count(WAITERS_KEPT), 2 * waiters.size());
+    pruneThreshold = Math.max(Scale.count(WAITERS_KEPT), 2 * waiters.size());
     return gone;
   }
 

@@ -22,7 +22,7 @@ public final class StoreRetirement {
 
   // Guarded by this; one for each snapshot that was installed during a long read.
   private final List<Retired> retired = new ArrayList<>();
-  private boolean looking;
+  private boolean isCheckScheduled;
 
   /** Polls and closes on {@code lane}. */
   public StoreRetirement(Scheduler scheduler, Lane lane) {
@@ -34,10 +34,10 @@ public final class StoreRetirement {
   public void closeWhenUnused(StateStore store, Runnable closed) {
     synchronized (this) {
       retired.add(new Retired(store, closed));
-      if (looking) {
+      if (isCheckScheduled) {
         return;
       }
-      looking = true;
+      isCheckScheduled = true;
     }
     lane.execute(this::check);
   }
@@ -50,8 +50,8 @@ public final class StoreRetirement {
   private void check() {
     closeUnused();
     synchronized (this) {
-      looking = !retired.isEmpty();
-      if (looking) {
+      isCheckScheduled = !retired.isEmpty();
+      if (isCheckScheduled) {
         var _ = scheduler.after(CHECK_NANOS, lane, this::check);
       }
     }

@@ -150,7 +150,7 @@ public final class StoredRecords implements RecordReader {
                 + miss.main()
                 + "."
                 + miss.sub()
-                + " is missing in table 'revisions'");
+                + " is missing from table 'revisions'");
       }
     }
   }

@@ -53,9 +53,9 @@ final class HistoryReader {
       return WatchBatch.nothing(from);
     }
     RecentView view = statePublisher.state().recent();
-    if (watcher.nextSub == 0 && watcher.takesEventsAsTheyAre()) {
+    if (watcher.nextSub == 0 && watcher.takesUnfilteredEvents()) {
       WatchBatch watchBatch =
-          asTheyAre(view, from, to, builder.bytesMax(watcher), watcher.fragment);
+          unfiltered(view, from, to, builder.bytesMax(watcher), watcher.fragment);
       if (watchBatch != null) {
         return watchBatch;
       }
@@ -128,7 +128,7 @@ final class HistoryReader {
       }
     }
     if (watchBatch == null) {
-      throw new IllegalStateException("a builder that may block was blocked");
+      throw new IllegalStateException("a blocking read of the history returned no result");
     }
     return watchBatch;
   }
@@ -231,7 +231,7 @@ final class HistoryReader {
    *
    * @return null if it is not completely in memory, or if it may have to be split into fragments
    */
-  private static @Nullable WatchBatch asTheyAre(
+  private static @Nullable WatchBatch unfiltered(
       RecentView view, long from, long upTo, long bytesMax, boolean mayFragment) {
     long to = Math.min(upTo, from + BatchBuilder.REVISIONS_MAX - 1);
     List<Bytes> runs = view.runs(from, to);

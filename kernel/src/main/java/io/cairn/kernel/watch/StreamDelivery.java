@@ -231,7 +231,7 @@ final class StreamDelivery {
     // Read before the watcher's noted revisions: any that are noted later are above it.
     long notedUpTo = hub.revision();
     long limit = sweep == null ? published : Math.min(published, sweep.revision());
-    StreamInbox.Stock stock = watcher.compacted ? null : inbox.take(watcher, limit);
+    StreamInbox.PendingEvents stock = watcher.compacted ? null : inbox.take(watcher, limit);
     if (stock == null) {
       return null;
     }

@@ -26,7 +26,7 @@ final class StreamInbox {
    * @param noted the revisions with events for it from there on
    */
   @SuppressWarnings("ArrayRecordComponent") // Made for one reader; never compared.
-  record Stock(@Nullable WatchBatch fetched, long to, long[] noted) {}
+  record PendingEvents(@Nullable WatchBatch fetched, long to, long[] noted) {}
 
   /**
    * The data that has not been sent to the client yet.
@@ -150,7 +150,7 @@ final class StreamInbox {
    * The events and revisions that {@code watcher} can send, up to revision {@code limit}; null
    * while the catch-up lane reads for it.
    */
-  @Nullable Stock take(Watcher watcher, long limit) {
+  @Nullable PendingEvents take(Watcher watcher, long limit) {
     synchronized (lock) {
       if (watcher.gone || watcher.fetching) {
         return null;
@@ -164,7 +164,7 @@ final class StreamInbox {
         watcher.catchUpTo(statePublisher.state().revision());
       }
       boolean live = watcher.next >= watcher.liveFrom;
-      return new Stock(
+      return new PendingEvents(
           fetched,
           Math.min(watcher.liveFrom - 1, limit),
           live ? watcher.copyNoted(limit) : Watcher.NOTHING_NOTED);

@@ -123,7 +123,7 @@ final class Watcher {
   }
 
   /** Whether every event is sent in the form that the recent log has. */
-  boolean takesEventsAsTheyAre() {
+  boolean takesUnfilteredEvents() {
     return watchesEverything && !selection.noPut && !selection.noDelete && !prevKv;
   }
 

@@ -153,10 +153,10 @@ final class DatabaseReaderTest {
     ByteBuffer entry = ByteBuffer.wrap(distant).order(ByteOrder.LITTLE_ENDIAN);
     entry.putInt(4 * PAGE + 16 + 12, -1);
 
-    assertThatThrownBy(() -> content(open(away))).hasMessageContaining("something points to it");
+    assertThatThrownBy(() -> content(open(away))).hasMessageContaining("it is referenced");
     assertThatThrownBy(() -> content(open(huge)))
-        .hasMessageContaining("page 4 (byte 16384): it goes on beyond the end");
-    assertThatThrownBy(() -> content(open(distant))).hasMessageContaining("lies outside of it");
+        .hasMessageContaining("page 4 (byte 16384): it extends beyond the end");
+    assertThatThrownBy(() -> content(open(distant))).hasMessageContaining("lies outside the page");
   }
 
   /** A database in which the bucket's root is a branch. */

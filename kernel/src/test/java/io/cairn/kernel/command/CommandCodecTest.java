@@ -136,6 +136,6 @@ final class CommandCodecTest {
 
     assertThatThrownBy(() -> CommandCodec.decode(unknown))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("commands of the kind '15'");
+        .hasMessageContaining("command type '15'");
   }
 }

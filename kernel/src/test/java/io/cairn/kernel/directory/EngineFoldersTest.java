@@ -152,7 +152,7 @@ final class EngineFoldersTest {
 
     assertThatThrownBy(this::start)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("the file is missing, which names the storage in use")
+        .hasMessageContaining("it is missing, so the current storage engine is unknown")
         .hasMessageContaining("Restore the directory from a backup");
   }
 

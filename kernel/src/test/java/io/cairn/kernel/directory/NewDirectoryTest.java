@@ -46,8 +46,8 @@ final class NewDirectoryTest {
     assertThatThrownBy(directory::read)
         .isInstanceOf(IllegalStateException.class)
         .hasMessage(
-            "restoring a backup into the data directory 'data' has not ended, or was interrupted;"
-                + " wait for its end, or remove the directory and restore again");
+            "a restore into the data directory 'data' is in progress or was interrupted;"
+                + " wait for it to finish, or remove the directory and restore again");
   }
 
   @Test

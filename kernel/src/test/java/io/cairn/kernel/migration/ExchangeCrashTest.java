@@ -3,7 +3,7 @@ package io.cairn.kernel.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.directory.EngineExchange;
+import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.Tables;
@@ -88,7 +88,7 @@ final class ExchangeCrashTest {
 
   private static void exchange(FaultyHome home) throws IOException {
     MemberDirectory directory = new MemberDirectory(home.disk(), "data");
-    EngineExchange exchange = new EngineExchange(home.disk(), directory);
+    EngineSwap exchange = new EngineSwap(home.disk(), directory);
     if (exchange.resume() != null || directory.read().orElseThrow().backend().equals(NEW)) {
       return;
     }

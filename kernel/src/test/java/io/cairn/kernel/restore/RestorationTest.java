@@ -172,9 +172,9 @@ final class RestorationTest {
     refuses(
         new EtcdBuckets().record(RevisionKey.encode(2, 0, false), Bytes.utf8("\u0007")),
         "its content is not a key-value");
-    refuses(new EtcdBuckets().put("a", 3, 4, 1, 0), "contradict each other");
-    refuses(new EtcdBuckets().put("", 3, 3, 1, 0), "contradict each other");
-    refuses(new EtcdBuckets().put("a", 3, 3, 0, 0), "contradict each other");
+    refuses(new EtcdBuckets().put("a", 3, 4, 1, 0), "are inconsistent");
+    refuses(new EtcdBuckets().put("", 3, 3, 1, 0), "are inconsistent");
+    refuses(new EtcdBuckets().put("a", 3, 3, 0, 0), "are inconsistent");
     refuses(new EtcdBuckets().lease(5, 0, 0), "the lease");
     refuses(new EtcdBuckets().lease(5, 10, 11), "the lease");
   }

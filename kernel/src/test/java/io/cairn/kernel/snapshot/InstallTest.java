@@ -277,7 +277,7 @@ final class InstallTest {
     follower.following().follow(leader.leading().log(), Long.MAX_VALUE);
 
     assertThatThrownBy(() -> follower.receiveFrom(leader))
-        .hasMessageContaining("only a later state is installed");
+        .hasMessageContaining("an installed snapshot is newer");
   }
 
   private static RangeRequest serializable(RangeRequest request) {

@@ -76,12 +76,12 @@ final class RefusedStateTest {
 
     assertThatThrownBy(() -> sink.accept(parts.get(1)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("does not follow");
+        .hasMessageContaining("cannot follow");
     sink.accept(parts.get(0));
     sink.accept(parts.get(1));
     assertThatThrownBy(() -> sink.accept(parts.get(1)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("in order");
+        .hasMessageContaining("out of order");
     assertThatThrownBy(sink::complete).isInstanceOf(IllegalStateException.class);
     sink.close();
   }

@@ -194,7 +194,7 @@ public final class TestMember implements AutoCloseable {
     return following().machine();
   }
 
-  StateTransfers transfers() {
+  EngineSnapshots transfers() {
     return kernel.transfers();
   }
 

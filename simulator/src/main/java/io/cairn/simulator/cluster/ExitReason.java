@@ -38,6 +38,6 @@ record ExitReason(String what, Throwable cause) {
   boolean hasDetectedLoss() {
     return isRefusedByOthers()
         || (cause instanceof InvariantViolation
-            && String.valueOf(cause.getMessage()).startsWith("a leader counts on entries"));
+            && String.valueOf(cause.getMessage()).startsWith("this member has lost entries"));
   }
 }

@@ -58,7 +58,7 @@ public final class AccessTable {
     return switch (key.isEmpty() ? 0 : key.byteAt(0)) {
       case 'u', 'U' -> Kind.USER;
       case 'r', 'R' -> Kind.ROLE;
-      default -> throw new IllegalArgumentException("'" + key + "' is no key of the table 'auth'");
+      default -> throw new IllegalArgumentException("'" + key + "' is not a key of table 'auth'");
     };
   }
 
@@ -107,7 +107,7 @@ public final class AccessTable {
     try {
       return MessageDigest.getInstance("SHA-256").digest(text);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("the Java runtime does not provide SHA-256", e);
     }
   }
 }

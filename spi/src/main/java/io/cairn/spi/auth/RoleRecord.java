@@ -107,14 +107,14 @@ public record RoleRecord(String name, List<Permission> permissions) {
       case WRITE -> 1;
       case READWRITE -> 2;
       case UNKNOWN ->
-          throw new IllegalArgumentException("a permission of unknown kind is never stored");
+          throw new IllegalArgumentException("cannot store a permission of unknown type");
     };
   }
 
   private static Kind kindOf(WireCursor in) {
     long number = in.varint();
     if (number < 0 || number > 2) {
-      throw in.malformed("'" + number + "' is no kind of permission");
+      throw in.malformed("unknown permission type '" + number + "'");
     }
     return number == 0 ? Kind.READ : number == 1 ? Kind.WRITE : Kind.READWRITE;
   }

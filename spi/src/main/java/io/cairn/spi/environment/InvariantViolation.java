@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.environment;
 
-/** An internal invariant is broken, which is a bug in Cairn or a plugin. It ends the process. */
+/** An invariant is violated, which is a bug in Cairn or in a plugin. The process exits. */
 public final class InvariantViolation extends Error {
   private static final long serialVersionUID = 1L;
 
-  /** The message says what should have held and what was found. */
+  /** The message states what went wrong. */
   public InvariantViolation(String message) {
     super(message);
   }
 
-  /** Throws unless {@code holds}. The message is a constant, so that checking costs nothing. */
-  public static void check(boolean holds, String message) {
+  /**
+   * Throws unless {@code holds}.
+   *
+   * @param expectation a clause that completes "expected that"; a constant, so that a check
+   *     allocates nothing
+   */
+  public static void check(boolean holds, String expectation) {
     if (!holds) {
-      throw new InvariantViolation(message);
+      throw new InvariantViolation("invariant violated: expected that " + expectation);
     }
   }
 }

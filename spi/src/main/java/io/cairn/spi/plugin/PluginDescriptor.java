@@ -34,7 +34,9 @@ public record PluginDescriptor(
   public PluginDescriptor {
     if (!name.matches("[a-z0-9-]+")) {
       throw new IllegalArgumentException(
-          "a plugin's name is lower-case letters, digits and hyphens, not '" + name + "'");
+          "a plugin's name must consist of lower-case letters, digits and hyphens, not '"
+              + name
+              + "'");
     }
     capabilities = capabilities.stream().sorted().toList();
   }

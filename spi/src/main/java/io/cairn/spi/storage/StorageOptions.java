@@ -39,7 +39,7 @@ public record StorageOptions(
     tables = List.copyOf(tables);
     if (openFilesMax < OPEN_FILES_MIN) {
       throw new IllegalArgumentException(
-          "wanted at least " + OPEN_FILES_MIN + " open files, not '" + openFilesMax + "'");
+          "expected at least " + OPEN_FILES_MIN + " open files, not '" + openFilesMax + "'");
     }
   }
 

@@ -33,7 +33,7 @@ public interface TlsProvider {
       new TlsProvider() {
         @Override
         public TlsEngines open(Role role) throws IOException {
-          throw new IOException("this server has no TLS");
+          throw new IOException("this server was built without TLS support");
         }
 
         @Override

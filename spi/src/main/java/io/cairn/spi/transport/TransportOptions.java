@@ -34,7 +34,7 @@ public record TransportOptions(
   public TransportOptions {
     if (connectionsMax < 1) {
       throw new IllegalArgumentException(
-          "wanted at least one connection, not '" + connectionsMax + "'");
+          "expected at least one connection, not '" + connectionsMax + "'");
     }
   }
 

@@ -23,7 +23,7 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
   static BackupFile open(String file) throws ToolException {
     Path path = Path.of(file);
     if (Files.isDirectory(path)) {
-      throw new ToolException("open " + file + ": is a directory; give the file of a backup");
+      throw new ToolException("open " + file + ": is a directory; specify a backup file");
     }
     try {
       return new BackupFile(FileChannel.open(path, StandardOpenOption.READ));
@@ -46,7 +46,7 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
     for (long next = at; target.hasRemaining(); ) {
       int count = channel.read(target, next);
       if (count < 0) {
-        throw new EOFException("the file has become shorter while it was read");
+        throw new EOFException("the file was truncated while it was being read");
       }
       next += count;
     }

@@ -119,8 +119,7 @@ public final class Cairnutl {
         .type(String.class)
         .paramLabel("DURATION")
         .scopeType(CommandLine.ScopeType.INHERIT)
-        .description(
-            "How long to wait for a member that is stopping; 10s if not given, 0 for ever.")
+        .description("How long to wait for a member that is stopping; default 10s, 0 for no limit.")
         .build();
   }
 

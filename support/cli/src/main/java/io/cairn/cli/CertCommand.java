@@ -56,7 +56,7 @@ final class CertCommand implements Cairnutl.Command {
                         "A member, with all host names and IP addresses by which clients and other"
                             + " members reach it.")
                     .build())
-            .addOption(text(DIR, "DIR", "Where the files are; 'certs' if not given."))
+            .addOption(text(DIR, "DIR", "The output directory; default 'certs'."))
             .addOption(
                 OptionSpec.builder(CLIENT)
                     .type(List.class)
@@ -64,14 +64,14 @@ final class CertCommand implements Cairnutl.Command {
                     .paramLabel("NAME")
                     .description("A client; may be repeated.")
                     .build())
-            .addOption(text(DAYS, "N", "How long certificates are valid; 365 if not given."))
+            .addOption(text(DAYS, "N", "The validity of certificates in days; default 365."))
             .addOption(
                 OptionSpec.builder(DUE)
                     .type(Boolean.class)
                     .arity("0")
                     .description(
-                        "Only those that are missing, lack one of their hosts, or have less than a"
-                            + " third of their time left.")
+                        "Issue only certificates that are missing, lack a host, or have "
+                            + "less than a third of their validity left.")
                     .build());
     cert.usageMessage()
         .description(
@@ -90,7 +90,9 @@ final class CertCommand implements Cairnutl.Command {
       checkName(client);
       if (members.containsKey(client)) {
         throw new ToolException(
-            "\"" + client + "\" is a member already; name the client otherwise",
+            "\""
+                + client
+                + "\" is already the name of a member; choose another name for the client",
             ToolException.ARGUMENTS);
       }
     }
@@ -139,7 +141,8 @@ final class CertCommand implements Cairnutl.Command {
       int equals = argument.indexOf('=');
       if (equals < 1 || equals == argument.length() - 1) {
         throw new ToolException(
-            "a member is NAME=HOST[,HOST...], not \"" + argument + "\"", ToolException.ARGUMENTS);
+            "a member must have the form NAME=HOST[,HOST...], not \"" + argument + "\"",
+            ToolException.ARGUMENTS);
       }
       String name = argument.substring(0, equals);
       checkName(name);

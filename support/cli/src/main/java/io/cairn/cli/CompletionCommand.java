@@ -40,7 +40,7 @@ final class CompletionCommand implements Cairnutl.Command {
     }
     if (!SHELLS.contains(shells.getFirst())) {
       throw new ToolException(
-          "no completion for \"" + shells.getFirst() + "\"; there is one for " + SHELLS);
+          "no completion for \"" + shells.getFirst() + "\"; the supported shells are " + SHELLS);
     }
     terminal
         .out()

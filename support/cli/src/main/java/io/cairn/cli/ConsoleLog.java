@@ -2,6 +2,7 @@
 package io.cairn.cli;
 
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.text.JsonString;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,7 +27,7 @@ record ConsoleLog(PrintStream out) implements EventLog {
           level.name().toLowerCase(Locale.ROOT),
           message,
           Arrays.stream(fields)
-              .map(field -> JsonText.of(field.name()) + ": " + json(field.value()))
+              .map(field -> JsonString.quote(field.name()) + ": " + json(field.value()))
               .collect(Collectors.joining(", ", "{", "}")));
     }
   }
@@ -37,7 +38,7 @@ record ConsoleLog(PrintStream out) implements EventLog {
       case Boolean truth -> truth.toString();
       case List<?> list ->
           list.stream().map(ConsoleLog::json).collect(Collectors.joining(", ", "[", "]"));
-      default -> JsonText.of(value.toString());
+      default -> JsonString.quote(value.toString());
     };
   }
 }

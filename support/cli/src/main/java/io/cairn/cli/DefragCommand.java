@@ -58,7 +58,7 @@ final class DefragCommand implements Cairnutl.Command {
       StoppedMember member, StorageBackend backend, String dataDir, EventLog log)
       throws IOException {
     if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
-      log.info("the backend keeps nothing in the directory", field("path", dataDir));
+      log.info("the backend stores nothing in the directory", field("path", dataDir));
       return 0;
     }
     try (StorageEngine engine = member.open(backend, member.engines().current())) {

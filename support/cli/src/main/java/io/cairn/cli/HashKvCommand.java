@@ -33,7 +33,7 @@ final class HashKvCommand implements Cairnutl.Command {
                 OptionSpec.builder(REVISION)
                     .type(String.class)
                     .paramLabel("N")
-                    .description("The last revision that is hashed; the newest if not given.")
+                    .description("The last revision to hash; default the newest.")
                     .build());
     hash.usageMessage()
         .description(

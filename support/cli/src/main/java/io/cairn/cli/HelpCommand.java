@@ -34,7 +34,7 @@ final class HelpCommand implements Cairnutl.Command {
       CommandLine next = shown.getSubcommands().get(name);
       if (next == null) {
         throw new ToolException(
-            "no command \"%s\"; there are %s"
+            "unknown command \"%s\"; the commands are %s"
                 .formatted(String.join(" ", names), shown.getSubcommands().keySet()));
       }
       shown = next;

@@ -76,8 +76,8 @@ final class MigrateCommand implements Cairnutl.Command {
     String version = arguments.matchedOptionValue(TARGET_VERSION, "");
     if (dataDir.isEmpty() || !ApiVersion.STORAGE.equals(version + ".0")) {
       throw new ToolException(
-          "--target-version and --force are options of etcdutl, for versions of etcd's storage,"
-              + " which Cairn does not have; to change the storage backend give --from and --to");
+          "--target-version and --force select a version of etcd's storage format, which "
+              + "Cairn does not use; to change the storage backend, use --from and --to");
     }
     StoppedMember member =
         new StoppedMember(Path.of(dataDir), Cairnutl.timeout(arguments, terminal));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
-import io.cairn.kernel.directory.EngineExchange;
+import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.migration.EngineCopy;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * Changes the backend of a stopped member's data directory.
  *
  * <p>The consensus log stays unchanged: it continues after the engine's applied index, which is the
- * same in the new engine. {@link EngineExchange} lists the outcome of a crash at each step.
+ * same in the new engine. {@link EngineSwap} lists the outcome of a crash at each step.
  */
 final class Migration {
   private final Path dataDir;
@@ -44,11 +44,11 @@ final class Migration {
     StorageBackend source = durable(from);
     StorageBackend target = durable(to);
     return member.locked(() -> {
-      EngineExchange engines = member.engines();
+      EngineSwap engines = member.engines();
       String resumed = engines.resume();
       String written = member.identity().backend();
       if (to.equals(resumed)) {
-        return "finished an earlier migration: '%s' is of backend '%s' now".formatted(dataDir, to);
+        return "finished an earlier migration: '%s' now uses backend '%s'".formatted(dataDir, to);
       }
       if (!written.equals(from)) {
         throw new ToolException(
@@ -71,7 +71,7 @@ final class Migration {
   }
 
   private EngineCopy.Content exchange(
-      EngineExchange exchange, StorageBackend source, StorageBackend target) throws IOException {
+      EngineSwap exchange, StorageBackend source, StorageBackend target) throws IOException {
     EngineCopy.Content content;
     try (StorageEngine present = member.open(source, exchange.current())) {
       content = copy(exchange, present, target);
@@ -80,8 +80,8 @@ final class Migration {
     return content;
   }
 
-  private EngineCopy.Content copy(
-      EngineExchange exchange, StorageEngine present, StorageBackend target) throws IOException {
+  private EngineCopy.Content copy(EngineSwap exchange, StorageEngine present, StorageBackend target)
+      throws IOException {
     String folder = exchange.begin();
     try {
       EngineCopy.Content copied;
@@ -102,7 +102,7 @@ final class Migration {
   }
 
   /** Removes the incomplete copy, since the disk may be full. */
-  private static void discard(EngineExchange exchange, RuntimeException failure) {
+  private static void discard(EngineSwap exchange, RuntimeException failure) {
     try {
       exchange.discard();
     } catch (IOException e) {

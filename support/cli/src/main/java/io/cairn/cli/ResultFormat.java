@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import io.cairn.spi.text.JsonString;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Function;
@@ -38,12 +39,12 @@ final class ResultFormat {
 
   private static String json(Result result) {
     return result.json().entrySet().stream()
-        .map(entry -> JsonText.of(entry.getKey()) + ":" + json(entry.getValue()))
+        .map(entry -> JsonString.quote(entry.getKey()) + ":" + json(entry.getValue()))
         .collect(Collectors.joining(",", "{", "}\n"));
   }
 
   private static String json(Object value) {
-    return value instanceof Number ? value.toString() : JsonText.of(value.toString());
+    return value instanceof Number ? value.toString() : JsonString.quote(value.toString());
   }
 
   private static String fields(Result result) {

@@ -20,7 +20,7 @@ final class SharedOptions {
   }
 
   static OptionSpec pluginsDir() {
-    return text(PLUGINS_DIR, "DIR", "The folder of drop-in backends, as for the server.");
+    return text(PLUGINS_DIR, "DIR", "The directory of plugin jars, as for the server.");
   }
 
   /** An option whose value is called {@code value} in the help. */

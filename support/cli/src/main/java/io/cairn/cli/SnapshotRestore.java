@@ -140,7 +140,7 @@ final class SnapshotRestore {
     String refusal = option + " \"" + directory + "\" not empty or could not be read";
     try (Stream<Path> content = Files.list(directory)) {
       if (content.findAny().isPresent()) {
-        throw new ToolException(refusal + "; name another one, or remove what is in it");
+        throw new ToolException(refusal + "; choose another directory, or empty this one");
       }
     } catch (IOException e) {
       throw new ToolException(refusal + ": " + FileFailure.describe(e), e);
@@ -235,7 +235,8 @@ final class SnapshotRestore {
       if (!disk.list("").equals(List.of(MemberDirectory.MEMBER))
           || !disk.list(MemberDirectory.MEMBER).equals(List.of("LOCK"))) {
         throw new ToolException(
-            "data-dir \"%s\" was empty, but another process has written to it since; it is left as it is"
+            ("data-dir \"%s\" was empty, but another process has written to it since; it "
+                    + "was left unchanged")
                 .formatted(dataDir));
       }
     }
@@ -302,7 +303,7 @@ final class SnapshotRestore {
           throw new IllegalStateException(
               "the storage in '"
                   + folder
-                  + "' returned other data than was written to it; check the disk");
+                  + "' returned different data than was written; check the disk");
         }
       }
     }

@@ -107,7 +107,8 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
     }
     if (bump < 0) {
       throw new ToolException(
-          "invalid argument \"%s\" for \"--bump-revision\" flag: it is not a number from 0 up"
+          ("invalid argument \"%s\" for \"--bump-revision\" flag: it must be a non-negative"
+                  + " integer")
               .formatted(given));
     }
     boolean marked = arguments.matchedOptionValue(MARK_COMPACTED, false);
@@ -117,7 +118,7 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
     }
     if (bump == 0 && marked) {
       throw new ToolException(
-          "--mark-compacted is for --bump-revision > 0 only", ToolException.ARGUMENTS);
+          "--mark-compacted requires --bump-revision > 0", ToolException.ARGUMENTS);
     }
     return bump;
   }

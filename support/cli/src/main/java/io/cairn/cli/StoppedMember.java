@@ -3,7 +3,7 @@ package io.cairn.cli;
 
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
-import io.cairn.kernel.directory.EngineExchange;
+import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.Tables;
@@ -52,7 +52,8 @@ final class StoppedMember {
       }
     } catch (AccessDeniedException e) {
       throw new ToolException(
-          "cannot use the data directory '%s': permission denied for '%s'; call this as the user that runs the server"
+          ("cannot use the data directory '%s': permission denied for '%s'; run this "
+                  + "command as the user that runs the server")
               .formatted(dataDir, e.getFile()),
           e);
     } catch (IOException e) {
@@ -71,8 +72,8 @@ final class StoppedMember {
   }
 
   /** The engines of the directory. */
-  EngineExchange engines() {
-    return new EngineExchange(disk, directory);
+  EngineSwap engines() {
+    return new EngineSwap(disk, directory);
   }
 
   /** Opens an engine of the directory. */

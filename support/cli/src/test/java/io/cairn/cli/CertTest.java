@@ -83,7 +83,7 @@ final class CertTest {
     Files.writeString(folder.resolve("certs"), "a file");
 
     assertThat(cert(1, "m1=h", "--dir=" + folder.resolve("certs")))
-        .contains("certs' exists and is no directory");
+        .contains("certs' exists and is not a directory");
   }
 
   @Test
@@ -123,14 +123,14 @@ final class CertTest {
   @Test
   void mistakesAreRefusedBeforeAnythingIsWritten() throws Exception {
     assertThat(cert(128)).contains("cert requires a member");
-    assertThat(cert(128, "m1")).contains("a member is NAME=HOST[,HOST...], not \"m1\"");
+    assertThat(cert(128, "m1")).contains("must have the form NAME=HOST[,HOST...], not \"m1\"");
     assertThat(cert(128, "../m1=h")).contains("\"../m1\" cannot be the name of a certificate");
     assertThat(cert(128, "--client=ca")).contains("\"ca\" cannot be");
     for (String host :
         List.of("https://10.0.0.1", "10.0.0.1:2380", "10.0.0", "h,", "[::1]", " h")) {
       assertThat(cert(128, "m1=" + host)).contains("\" is not a host: ");
     }
-    assertThat(cert(128, "m1=h", "--client=m1")).contains("\"m1\" is a member already");
+    assertThat(cert(128, "m1=h", "--client=m1")).contains("\"m1\" is already the name of a member");
     assertThat(cert(128, "m1=h", "--days=0")).contains("--days must be a number from 1 to 36500");
 
     try (Stream<Path> files = Files.list(folder)) {

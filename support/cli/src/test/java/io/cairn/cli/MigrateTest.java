@@ -106,7 +106,7 @@ final class MigrateTest {
 
       assertThat(migrate(data, "lmdb", "sqlite").err())
           .isEqualTo(
-              "Error: the directory '%s' is in use by this process already; close what has opened it first\n"
+              "Error: the directory '%s' is in use by this process; close the engine that opened it first\n"
                   .formatted(data.resolve("member")));
     }
     assertThat(engines(data)).containsExactly("engine-1");
@@ -121,7 +121,7 @@ final class MigrateTest {
     ToolRun run = migrate(data, "lmdb", "sqlite");
 
     assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.err()).contains("installed a state from another member; start it once");
+    assertThat(run.err()).contains("installing a snapshot from another member; start it once");
     assertThat(engines(data)).containsExactly("engine-1", "engine-2", "engine-2.complete");
   }
 
@@ -166,14 +166,12 @@ final class MigrateTest {
               "Error: there is no member in the data directory 'D/none'"),
           new Wrong(
               "migrate --data-dir D --target-version 3.6",
-              "Error: --target-version and --force are options of etcdutl, for versions of etcd's"
-                  + " storage, which Cairn does not have; to change the storage backend give --from"
-                  + " and --to"),
+              "Error: --target-version and --force select a version of etcd's storage format, which"
+                  + " Cairn does not use; to change the storage backend, use --from and --to"),
           new Wrong(
               "mig --data-dir D --target-version 3.6 --force",
-              "Error: --target-version and --force are options of etcdutl, for versions of etcd's"
-                  + " storage, which Cairn does not have; to change the storage backend give --from"
-                  + " and --to"),
+              "Error: --target-version and --force select a version of etcd's storage format, which"
+                  + " Cairn does not use; to change the storage backend, use --from and --to"),
           new Wrong(
               "migrate --data-dir D --form lmdb",
               "Error: unknown flag: --form\nRun 'cairnutl migrate --help' for usage."),

@@ -27,11 +27,9 @@ public final class FileFailure {
     return switch (failure) {
       case NoSuchFileException e -> missing(Path.of(e.getFile()));
       case AccessDeniedException e ->
-          "permission denied for '"
-              + e.getFile()
-              + "'; give this user the right to read and write it";
-      case FileAlreadyExistsException e -> "'" + e.getFile() + "' exists and is no directory";
-      case NotDirectoryException e -> "'" + e.getFile() + "' is no directory";
+          "permission denied for '" + e.getFile() + "'; give this user read and write access to it";
+      case FileAlreadyExistsException e -> "'" + e.getFile() + "' exists and is not a directory";
+      case NotDirectoryException e -> "'" + e.getFile() + "' is not a directory";
       case FileSystemException e when e.getReason() != null ->
           "'" + e.getFile() + "': " + e.getReason();
       default -> failure.getMessage() == null ? failure.toString() : failure.getMessage();
@@ -40,9 +38,9 @@ public final class FileFailure {
 
   /** Creating a file also fails in this way if its directory is missing. */
   private static String missing(Path file) {
-    Path folder = file.toAbsolutePath().getParent();
-    return folder == null || Files.isDirectory(folder)
-        ? "there is no file '" + file + "'"
-        : "there is no folder '" + folder + "'";
+    Path directory = file.toAbsolutePath().getParent();
+    return directory == null || Files.isDirectory(directory)
+        ? "the file '" + file + "' does not exist"
+        : "the directory '" + directory + "' does not exist";
   }
 }

@@ -3,6 +3,7 @@ package io.cairn.environment;
 
 import io.cairn.spi.environment.AdjustableLog;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.text.JsonString;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -131,12 +132,12 @@ public final class JsonEventLog implements AdjustableLog {
         .append(level.name().toLowerCase(Locale.ROOT))
         .append("\",\"ts\":\"");
     out.append(time(now)).append("\",\"caller\":");
-    appendText(out, caller);
+    out.append(JsonString.quote(caller));
     out.append(",\"msg\":");
-    appendText(out, message);
+    out.append(JsonString.quote(message));
     for (Field field : fields) {
       out.append(',');
-      appendText(out, field.name());
+      out.append(JsonString.quote(field.name()));
       out.append(':');
       appendValue(out, field.value());
     }
@@ -152,7 +153,7 @@ public final class JsonEventLog implements AdjustableLog {
     for (Field field : fields) {
       out.append(separator == '{' ? "\t{" : ", ");
       separator = ',';
-      appendText(out, field.name());
+      out.append(JsonString.quote(field.name()));
       out.append(": ");
       appendValue(out, field.value());
     }
@@ -178,8 +179,8 @@ public final class JsonEventLog implements AdjustableLog {
         }
         out.append(']');
       }
-      case Throwable failure -> appendText(out, trace(failure));
-      default -> appendText(out, value.toString());
+      case Throwable failure -> out.append(JsonString.quote(trace(failure)));
+      default -> out.append(JsonString.quote(value.toString()));
     }
   }
 
@@ -187,27 +188,5 @@ public final class JsonEventLog implements AdjustableLog {
     StringWriter text = new StringWriter();
     failure.printStackTrace(new PrintWriter(text));
     return text.toString().stripTrailing();
-  }
-
-  private static void appendText(StringBuilder out, String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"' -> out.append("\\\"");
-        case '\\' -> out.append("\\\\");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (c < 0x20 || Character.isSurrogate(c)) {
-            out.append(String.format("\\u%04x", (int) c));
-          } else {
-            out.append(c);
-          }
-        }
-      }
-    }
-    out.append('"');
   }
 }

@@ -61,8 +61,8 @@ public final class ProcessLimits {
       }
     } catch (OutOfMemoryError e) {
       throw new IllegalStateException(
-          ("the system allows only %d more threads, a member needs %d; raise TasksMax= in the unit"
-                  + " of systemd, ulimit -u, or the container's limit of processes")
+          ("the system allows only %d more threads, but a member needs %d; raise "
+                  + "TasksMax= in the systemd unit, ulimit -u, or the container's process limit")
               .formatted(started.size(), count),
           e);
     } finally {

@@ -131,7 +131,7 @@ public final class RotatingFile extends OutputStream {
     }
     OutputStream next;
     try {
-      next = putAside(backup);
+      next = renameToBackup(backup);
     } catch (IOException e) {
       bytes = 0; // Retry after the same amount has been written again.
       return;
@@ -140,14 +140,14 @@ public final class RotatingFile extends OutputStream {
     output = next;
     bytes = 0;
     former.close();
-    background.execute(this::tidyUp);
+    background.execute(this::cleanUpBackups);
   }
 
   /**
    * Starts a new file. If the old one is missing, it was removed or the last rotation stopped
    * halfway. A new file is still needed, or writes would be lost and would still take up space.
    */
-  private OutputStream putAside(Path backup) throws IOException {
+  private OutputStream renameToBackup(Path backup) throws IOException {
     if (Files.exists(file)) {
       var _ = Files.move(file, backup);
       createLike(backup, file);
@@ -182,7 +182,7 @@ public final class RotatingFile extends OutputStream {
 
   /** Removes the backups that are too many or too old, and compresses the others. */
   @SuppressWarnings("EmptyCatch") // See the comment there.
-  private void tidyUp() {
+  private void cleanUpBackups() {
     synchronized (backups) {
       try {
         Instant oldest =

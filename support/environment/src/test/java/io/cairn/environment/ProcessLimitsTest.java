@@ -45,7 +45,7 @@ final class ProcessLimitsTest {
                   return thread;
                 }))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContainingAll("only 2 more threads, a member needs 3", "TasksMax");
+        .hasMessageContainingAll("only 2 more threads, but a member needs 3", "TasksMax");
 
     assertThat(made).hasSize(3).noneMatch(Thread::isAlive);
   }

@@ -28,7 +28,7 @@ public final class RejectionLog {
   // All fields below are guarded by this.
   private final Set<String> logged = new LinkedHashSet<>();
   private long begunNanos = System.nanoTime();
-  private int untold;
+  private int suppressed;
 
   /** A log for the endpoint named {@code client} or {@code peer}. */
   public RejectionLog(String endpoint, EventLog log) {
@@ -52,12 +52,12 @@ public final class RejectionLog {
         logged.clear();
       }
       if (logged.size() >= LINES_MAX || !logged.add(host(remote) + reason)) {
-        untold++;
+        suppressed++;
         return;
       }
-      if (untold > 0) {
-        fields.add(field("others-not-logged", untold));
-        untold = 0;
+      if (suppressed > 0) {
+        fields.add(field("others-not-logged", suppressed));
+        suppressed = 0;
       }
     }
     log.warn(message, fields.toArray(EventLog.Field[]::new));

@@ -70,7 +70,7 @@ public final class TlsGate {
   /** A handler for one accepted connection, whose handshake is charged to {@code account}. */
   public ChannelHandler before(ChannelHandler next, Security security, MemoryAccount account) {
     if (security.offersTls() && engines == null) {
-      throw new IllegalArgumentException("TLS needs engines");
+      throw new IllegalArgumentException("a TLS listener requires TLS engines");
     }
     return security.offersTls() ? new Chooser(next, security, account) : new PlainOnly(next);
   }
@@ -164,7 +164,10 @@ public final class TlsGate {
           context
               .executor()
               .schedule(
-                  () -> reject(context, "no data for " + TlsHandshake.SECONDS_MAX + " s"),
+                  () ->
+                      reject(
+                          context,
+                          "the client sent no data for " + TlsHandshake.SECONDS_MAX + " s"),
                   TlsHandshake.SECONDS_MAX,
                   TimeUnit.SECONDS);
     }
@@ -182,7 +185,7 @@ public final class TlsGate {
       if (!(message instanceof ByteBuf bytes) || !bytes.isReadable()) {
         ReferenceCountUtil.release(message);
       } else if (isTls(bytes)) {
-        shakeHands(context, bytes);
+        startHandshake(context, bytes);
       } else if (security == Security.BOTH) {
         end(context.channel());
         context.pipeline().replace(this, null, next);
@@ -198,7 +201,7 @@ public final class TlsGate {
       reject(context, HandshakeFailure.describe(cause));
     }
 
-    private void shakeHands(ChannelHandlerContext context, ByteBuf first) {
+    private void startHandshake(ChannelHandlerContext context, ByteBuf first) {
       MemoryCharge memory = account.newCharge();
       if (!memory.trySet(HANDSHAKE_BYTES)) {
         first.release();

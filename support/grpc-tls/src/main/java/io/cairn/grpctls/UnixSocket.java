@@ -33,7 +33,7 @@ public final class UnixSocket {
       BasicFileAttributes present =
           Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
       if (!present.isOther()) {
-        throw new IOException("the file is there already, and is no socket");
+        throw new IOException("the file exists and is not a socket");
       }
       if (isServed(address)) {
         throw new IOException("Address already in use");

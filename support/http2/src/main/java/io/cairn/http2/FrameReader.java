@@ -90,7 +90,7 @@ final class FrameReader {
     while (prefaceBytes < Frames.PREFACE.length() && input.isReadable()) {
       require(
           input.readByte() == Frames.PREFACE.charAt(prefaceBytes++),
-          "the preface of HTTP/2 is missing");
+          "the HTTP/2 preface is missing");
     }
     byte[] bytes = SCRATCH.get();
     while (input.isReadable() && !isClosed) {

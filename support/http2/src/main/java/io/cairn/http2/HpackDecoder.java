@@ -68,7 +68,7 @@ final class HpackDecoder {
     }
     boolean isAdded = (first & 0x40) != 0;
     if (!isAdded && (first & 0x20) != 0) {
-      throw malformed("a table size behind a field");
+      throw malformed("a table size update after a field");
     }
     int nameIndex = integer(block, isAdded ? 0x3f : 0x0f);
     String name = nameIndex == 0 ? string(block) : indexed(nameIndex).name();

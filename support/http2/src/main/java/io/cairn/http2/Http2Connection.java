@@ -287,7 +287,7 @@ final class Http2Connection {
     private void request(
         Endpoint.Server server, int id, @Nullable List<HeaderField> fields, boolean isLast)
         throws ProtocolViolation {
-      require((id & 1) == 1 && id > lastOpened, "HEADERS that open no new stream");
+      require((id & 1) == 1 && id > lastOpened, "HEADERS with an invalid stream ID");
       lastOpened = id;
       if (state == State.DRAINING || streams.size() >= options.streamsMax()) {
         writer.reset(id, ErrorCode.REFUSED_STREAM);

@@ -22,7 +22,7 @@ public record Http2Options(
   public Http2Options {
     if (streamWindowBytes < Frames.DEFAULT_WINDOW_BYTES) {
       throw new IllegalArgumentException(
-          "wanted a window of at least 65535 bytes, not '" + streamWindowBytes + "'");
+          "expected a window of at least 65535 bytes, not '" + streamWindowBytes + "'");
     }
   }
 }

@@ -58,7 +58,7 @@ final class Acceptor {
     Peer peer = known == null ? table.meet(handshake.from(), environment) : known;
     refused.remove(caller);
     if (known != null) {
-      known.answerAt(handshake.urls());
+      known.setAdvertisedUrls(handshake.urls());
     }
     Inbound inbound = new Inbound(environment, peer, channel, stream, this::limitUnknownCallers);
     peer.accepted(channel, inbound, MemberIncarnation.of(handshake));
@@ -94,7 +94,7 @@ final class Acceptor {
         if (other.bufferedBytes() <= room) {
           room -= other.bufferedBytes();
         } else {
-          other.close("callers that are not in the member list have sent too much at once");
+          other.close("peers that are not in the member list have exceeded their memory limit");
         }
       }
     }

@@ -135,7 +135,7 @@ final class BatchStream implements Http2Stream.Listener {
     }
     endReason =
         incoming.format() != 0
-            ? "a compressed message"
+            ? "compressed messages are not supported"
             : "a message of %d bytes exceeds the limit of %d; give all members the same --max-request-bytes"
                 .formatted(incoming.length(), batchBytesMax);
     stream.reset(ErrorCode.CANCEL);

@@ -28,7 +28,8 @@ final class Callbacks {
   private final Map<Channel, Receiver> receivers = new ConcurrentHashMap<>();
   volatile Responder responder =
       (from, request) ->
-          CompletableFuture.failedStage(new IOException("this member answers no requests"));
+          CompletableFuture.failedStage(
+              new IOException("this member does not serve peer requests"));
   volatile Watcher watcher = new Unwatched();
   volatile Gate gate = (member, incarnation, boot) -> null;
   volatile Supplier<Bytes> evidence = () -> Bytes.EMPTY;

@@ -98,7 +98,7 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   private void expired() {
-    link.failed(this, "no answer to the handshake", null);
+    link.failed(this, "the handshake timed out", null);
   }
 
   /** After a pod has moved, its old address drops packets, and DNS is updated only later. */
@@ -113,7 +113,7 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     if (found.isEmpty() || found.containsAll(addresses)) {
       lookUpLater();
     } else {
-      link.failed(this, "the name of the member has another address", null);
+      link.failed(this, "the member's host name resolves to a new address", null);
       link.hurry();
     }
   }
@@ -133,13 +133,13 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   @Override
-  public void greeted(List<HeaderField> headers) {
-    environment.loop().run(() -> link.greeted(this, headers));
+  public void onHandshake(List<HeaderField> headers) {
+    environment.loop().run(() -> link.onHandshake(this, headers));
   }
 
   @Override
   public void received(Bytes batch) {
-    environment.loop().run(() -> link.came(this, batch));
+    environment.loop().run(() -> link.onFrame(this, batch));
   }
 
   @Override

@@ -35,19 +35,19 @@ final class FrameBatch {
     int left = bytes.length() - at - Integer.BYTES;
     int length = left < 1 ? -1 : (int) number(bytes, at, Integer.BYTES);
     if (length < 1 || length > left) {
-      throw new MalformedInput("a frame that does not end within its message");
+      throw new MalformedInput("a frame extends beyond its message");
     }
     int body = at + Integer.BYTES;
     int end = body + length;
     Frame.Kind kind = Frame.Kind.of(bytes.byteAt(body));
     if (kind == null) {
-      throw new MalformedInput("a frame of the unknown kind " + bytes.byteAt(body));
+      throw new MalformedInput("unknown frame type " + bytes.byteAt(body));
     }
     int payload = body + 1;
     long id = 0;
     if (isNumbered(kind)) {
       if (length < 1 + Long.BYTES) {
-        throw new MalformedInput("a request without a number");
+        throw new MalformedInput("a request has no ID");
       }
       id = number(bytes, payload, Long.BYTES);
       payload += Long.BYTES;

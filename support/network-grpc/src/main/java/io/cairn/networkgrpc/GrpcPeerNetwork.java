@@ -128,7 +128,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     PeerListener opened;
     synchronized (this) {
       if (listener != null) {
-        throw new IllegalStateException("the peer network has been bound already");
+        throw new IllegalStateException("the peer network is already bound");
       }
       opened = new PeerListener(requireLoop(), options, tls, callbacks, pages, log);
       listener = opened;
@@ -152,7 +152,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
   public void start(PeerIdentity self) {
     synchronized (this) {
       if (started != null) {
-        throw new IllegalStateException("the peer network has been started already");
+        throw new IllegalStateException("the peer network is already started");
       }
       NetworkLoop running = requireLoop();
       PeerEnvironment environment =
@@ -218,7 +218,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     running.execute(() -> {
       for (Peer peer : table.all()) {
-        peer.close(null, "the member stops");
+        peer.close(null, "the member is stopping");
       }
       // Queued after the writes that the links still have pending.
       running.execute(() -> closed.complete(null));
@@ -371,7 +371,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     if (inquiries.incrementAndGet() > INQUIRIES_MAX) {
       inquiries.decrementAndGet();
       answer.completeExceptionally(
-          new IOException("there are " + INQUIRIES_MAX + " inquiries under way already"));
+          new IOException("the limit of " + INQUIRIES_MAX + " inquiries in flight is reached"));
       return answer.minimalCompletionStage();
     }
     var _ = answer.whenComplete((result, failure) -> inquiries.decrementAndGet());

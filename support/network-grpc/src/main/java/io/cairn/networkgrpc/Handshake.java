@@ -82,7 +82,8 @@ record Handshake(
       int oldest = Short.toUnsignedInt(in.getShort());
       if (newest < OLDEST_VERSION || oldest > VERSION) {
         throw new MalformedInput(
-            "it speaks versions %d to %d of the peer protocol, this member %d to %d"
+            ("it supports versions %d to %d of the peer protocol, but this member supports "
+                    + "%d to %d")
                 .formatted(oldest, newest, OLDEST_VERSION, VERSION));
       }
       long clusterId = in.getLong();

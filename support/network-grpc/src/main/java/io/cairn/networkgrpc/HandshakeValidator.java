@@ -21,16 +21,16 @@ final class HandshakeValidator {
     if (handshake.clusterId() != self.clusterId()) {
       return new Rejection(
           Refusal.OTHER_CLUSTER,
-          ("cluster ID mismatch: %x belongs to cluster %x, %x to cluster %x; were both first"
-               + " started with the same --initial-cluster and --initial-cluster-token, and do the"
-               + " peer URLs lead to where they should?")
+          ("cluster ID mismatch: %x belongs to cluster %x, %x to cluster %x; check the "
+                  + "peer URLs, and that both members were first started with the same "
+                  + "--initial-cluster and --initial-cluster-token")
               .formatted(
                   handshake.from(), handshake.clusterId(), self.memberId(), self.clusterId()));
     }
     if (handshake.to() != self.memberId() || handshake.from() == self.memberId()) {
       return new Rejection(
           Refusal.OTHER_MEMBER,
-          "member ID mismatch: %x looks for member %x at the address of member %x"
+          "member ID mismatch: %x expected member %x at the address of member %x"
               .formatted(handshake.from(), handshake.to(), self.memberId()));
     }
     if (table.isForgotten(handshake.from())) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("peer-network")
 final class Inbound implements BatchStream.Receiver {
-  private static final int UNANSWERED_MAX = 256;
+  private static final int REQUESTS_IN_FLIGHT_MAX = 256;
 
   private final PeerEnvironment environment;
   private final Peer peer;
@@ -81,7 +81,7 @@ final class Inbound implements BatchStream.Receiver {
 
   @Override
   public boolean isReading() {
-    return !isClosed && unanswered < UNANSWERED_MAX && stream.isWritable();
+    return !isClosed && unanswered < REQUESTS_IN_FLIGHT_MAX && stream.isWritable();
   }
 
   @Override
@@ -93,7 +93,7 @@ final class Inbound implements BatchStream.Receiver {
         if (isClosed) {
           return; // A receiver may have removed the member.
         }
-        came(frame);
+        onFrame(frame);
       }
     } catch (MalformedInput e) {
       peer.metrics().receivedFailures.increment();
@@ -117,7 +117,7 @@ final class Inbound implements BatchStream.Receiver {
     }
   }
 
-  private void came(Frame frame) throws MalformedInput {
+  private void onFrame(Frame frame) throws MalformedInput {
     switch (frame.kind()) {
       case MESSAGE ->
           environment.callbacks().receiver(channel).received(peer.id(), frame.payload());
@@ -160,7 +160,7 @@ final class Inbound implements BatchStream.Receiver {
           new Frame(
               Frame.Kind.FAILURE,
               id,
-              Bytes.utf8("the answer of " + result.length() + " bytes is too large"));
+              Bytes.utf8("the response of " + result.length() + " bytes is too large"));
     } else {
       frame = new Frame(Frame.Kind.ANSWER, id, result);
     }

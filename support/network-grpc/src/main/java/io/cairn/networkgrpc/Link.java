@@ -135,7 +135,7 @@ final class Link {
     if (connectionAttempt == null) {
       hurry();
     } else if (state == State.CONNECTING && !addresses.contains(connectionAttempt.url())) {
-      failed(connectionAttempt, "the member has moved", null);
+      failed(connectionAttempt, "the member's address has changed", null);
       hurry();
     }
   }
@@ -144,7 +144,7 @@ final class Link {
    * Sets the addresses that the running member advertises. After a change of its peer URLs, it
    * advertises the old ones until it restarts.
    */
-  void answerAt(List<PeerUrl> addresses) {
+  void setAdvertisedUrls(List<PeerUrl> addresses) {
     schedule.advertise(addresses);
     if (current == null) {
       schedule.rewind();
@@ -235,7 +235,7 @@ final class Link {
   }
 
   /** The member has sent its handshake. */
-  void greeted(ConnectionAttempt connectionAttempt, List<HeaderField> headers) {
+  void onHandshake(ConnectionAttempt connectionAttempt, List<HeaderField> headers) {
     if (connectionAttempt != current) {
       return;
     }
@@ -248,7 +248,7 @@ final class Link {
       failed(connectionAttempt, e.reason(), null);
       return;
     }
-    String reason = peer.mistakes(handshake);
+    String reason = peer.rejectionFor(handshake);
     if (reason != null) {
       failed(connectionAttempt, reason, null);
       return;
@@ -269,7 +269,7 @@ final class Link {
   }
 
   /** A response has arrived. */
-  void came(ConnectionAttempt connectionAttempt, Bytes batch) {
+  void onFrame(ConnectionAttempt connectionAttempt, Bytes batch) {
     if (connectionAttempt != current) {
       return;
     }
@@ -285,7 +285,8 @@ final class Link {
             }
           }
           case MESSAGE, REQUEST, PING ->
-              throw new MalformedInput("a " + frame.kind() + " where only answers come");
+              throw new MalformedInput(
+                  "unexpected " + frame.kind() + " frame on a response stream");
         }
       }
     } catch (MalformedInput e) {

@@ -22,7 +22,7 @@ final class OutgoingCall {
   /** Receives the events of a call, never before {@link Dialer#call} has returned. */
   interface Listener {
     /** The headers of the response have arrived. */
-    void greeted(List<HeaderField> headers);
+    void onHandshake(List<HeaderField> headers);
 
     void received(Bytes batch);
 
@@ -39,7 +39,7 @@ final class OutgoingCall {
   private final Listener listener;
   private @Nullable Channel connection;
   private @Nullable Http2Stream stream;
-  private boolean isGreeted;
+  private boolean hasHandshake;
   private boolean isClosed;
 
   OutgoingCall(
@@ -125,12 +125,12 @@ final class OutgoingCall {
 
     @Override
     public void responded(List<HeaderField> fields, boolean isLast) {
-      if (isLast || isGreeted || !"200".equals(HeaderField.find(fields, ":status"))) {
+      if (isLast || hasHandshake || !"200".equals(HeaderField.find(fields, ":status"))) {
         Rejection rejection = Rejection.of(fields);
         end(rejection == null ? GrpcHeaders.describe(fields) : rejection.text(), rejection);
       } else if (!isClosed) {
-        isGreeted = true;
-        listener.greeted(fields);
+        hasHandshake = true;
+        listener.onHandshake(fields);
       }
     }
 
@@ -141,16 +141,16 @@ final class OutgoingCall {
 
     @Override
     public void received(Bytes batch) {
-      if (isGreeted) {
+      if (hasHandshake) {
         listener.received(batch);
       } else {
-        end("a response without headers", null);
+        end("the response has no headers", null);
       }
     }
 
     @Override
     public void finished() {
-      end("a response without trailers", null);
+      end("the response has no trailers", null);
     }
 
     @Override

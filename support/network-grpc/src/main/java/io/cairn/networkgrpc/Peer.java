@@ -42,7 +42,7 @@ final class Peer {
   /** Whether the member has sent anything since {@link #takeHeard}. */
   private boolean isHeard;
 
-  private boolean isSaidInactive;
+  private boolean hasLoggedInactive;
   private @Nullable Rejection rejection;
 
   // Written by the loop, read by any thread; the values are independent.
@@ -118,10 +118,10 @@ final class Peer {
   }
 
   /** Records the URLs that the member advertises while it connects. */
-  void answerAt(List<String> urls) {
+  void setAdvertisedUrls(List<String> urls) {
     List<PeerUrl> usable = usable(urls);
     for (Link link : links.values()) {
-      link.answerAt(usable);
+      link.setAdvertisedUrls(usable);
     }
   }
 
@@ -140,7 +140,7 @@ final class Peer {
   }
 
   /** The reason to reject the member's handshake; null if it is accepted. */
-  @Nullable String mistakes(Handshake handshake) {
+  @Nullable String rejectionFor(Handshake handshake) {
     PeerIdentity self = environment.self();
     if (handshake.clusterId() != self.clusterId()) {
       return "the member belongs to cluster " + Long.toHexString(handshake.clusterId());
@@ -232,7 +232,7 @@ final class Peer {
   /** Messages can be sent on {@code channel}. */
   void linkUp(Channel channel, MemberIncarnation answerer) {
     rejection = null;
-    isSaidInactive = false;
+    hasLoggedInactive = false;
     if (channel == Channel.CONSENSUS) {
       connectedSince = environment.time().nanos();
       isLost = false;
@@ -258,8 +258,8 @@ final class Peer {
         metrics.disconnections.increment();
       }
       connectedSince = null;
-      if (!isSaidInactive) {
-        isSaidInactive = true;
+      if (!hasLoggedInactive) {
+        hasLoggedInactive = true;
         environment
             .log()
             .warn(

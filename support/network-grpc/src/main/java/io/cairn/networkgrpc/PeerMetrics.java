@@ -28,30 +28,29 @@ final class PeerMetrics {
   /** Reports the values of all {@code peers}, as seen by {@code self}, under etcd's names. */
   static void collect(MetricSink sink, long self, Peer[] peers) {
     MetricSink.Values sent =
-        sink.counter(
-            "etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.");
+        sink.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to each peer.");
     MetricSink.Values received =
-        sink.counter(
-            "etcd_network_peer_received_bytes_total",
-            "The total number of bytes received from peers.");
+        sink.counter("etcd_network_peer_received_bytes_total", "Bytes received from each peer.");
     MetricSink.Values sentFailures =
         sink.counter(
             "etcd_network_peer_sent_failures_total",
-            "The total number of send failures from peers.");
+            "Messages to each peer that could not be sent.");
     MetricSink.Values receivedFailures =
         sink.counter(
             "etcd_network_peer_received_failures_total",
-            "The total number of receive failures from peers.");
+            "Messages from each peer that could not be received.");
     MetricSink.Distributions roundTrips =
         sink.histogram(
-            "etcd_network_peer_round_trip_time_seconds", "Round-Trip-Time histogram between peers");
+            "etcd_network_peer_round_trip_time_seconds",
+            "Time between a ping to a peer and its response.");
     MetricSink.Values active =
-        sink.gauge("etcd_network_active_peers", "The current number of active peer connections.");
+        sink.gauge("etcd_network_active_peers", "1 for each peer that is connected, otherwise 0.");
     MetricSink.Values known =
-        sink.gauge("etcd_network_known_peers", "The current number of known peers.");
+        sink.gauge("etcd_network_known_peers", "1 for each peer that this member knows.");
     MetricSink.Values disconnected =
         sink.counter(
-            "etcd_network_disconnected_peers_total", "The total number of disconnected peers.");
+            "etcd_network_disconnected_peers_total",
+            "Times that the connection to each peer was lost.");
     String local = Long.toHexString(self);
     known.add(1, "Local", local, "Remote", local);
     for (Peer peer : peers) {

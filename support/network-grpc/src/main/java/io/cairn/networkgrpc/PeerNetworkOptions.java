@@ -43,11 +43,14 @@ public record PeerNetworkOptions(
     advertisedUrls = List.copyOf(advertisedUrls);
     if (messageBytesMax < MESSAGE_BYTES_MIN) {
       throw new IllegalArgumentException(
-          "wanted messages of at least " + MESSAGE_BYTES_MIN + " bytes, not " + messageBytesMax);
+          "expected a message size limit of at least "
+              + MESSAGE_BYTES_MIN
+              + " bytes, not "
+              + messageBytesMax);
     }
     if (queueBytesMax < 1 || queueMessagesMax < 1 || silenceMillis < 1 || connectionsMax < 1) {
       throw new IllegalArgumentException(
-          "wanted positive bounds, not %d bytes, %d messages, %d ms, %d connections"
+          "expected positive limits, not %d bytes, %d messages, %d ms, %d connections"
               .formatted(queueBytesMax, queueMessagesMax, silenceMillis, connectionsMax));
     }
   }

@@ -85,7 +85,7 @@ final class PeerPort {
       connections.remove(evicted);
       log.rejected(
           evicted.remoteAddress(),
-          "too many connections: %d of members and %d of others"
+          "too many connections: %d from members and %d from other hosts"
               .formatted(connections.size() + 1 - strangers.size(), strangers.size()));
       Eviction.closeAtOnce(evicted);
     }

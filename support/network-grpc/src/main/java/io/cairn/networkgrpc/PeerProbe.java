@@ -79,7 +79,7 @@ final class PeerProbe implements OutgoingCall.Listener {
   }
 
   @Override
-  public void greeted(List<HeaderField> headers) {
+  public void onHandshake(List<HeaderField> headers) {
     // The description comes without a handshake.
   }
 
@@ -88,22 +88,22 @@ final class PeerProbe implements OutgoingCall.Listener {
     try {
       List<Frame> frames = FrameBatch.parse(batch);
       if (frames.size() != 1 || frames.getFirst().kind() != Frame.Kind.MESSAGE) {
-        throw new MalformedInput("it is not one message");
+        throw new MalformedInput("the response is not exactly one message");
       }
       close();
       answer.complete(frames.getFirst().payload());
     } catch (MalformedInput e) {
-      fail(new IOException("'" + url + "' sent an invalid answer", e));
+      fail(new IOException("'" + url + "' sent an invalid response", e));
     }
   }
 
   @Override
   public void ended(String reason, @Nullable Rejection rejection) {
-    fail(new IOException("'" + url + "' does not answer: " + reason));
+    fail(new IOException("'" + url + "' does not respond: " + reason));
   }
 
   private void expired() {
-    fail(new TimeoutException("'" + url + "' has not answered in time"));
+    fail(new TimeoutException("'" + url + "' did not respond in time"));
   }
 
   private void fail(Exception failure) {

@@ -37,7 +37,7 @@ record PeerUrl(boolean isSecure, String host, int port) {
     try {
       uri = new URI(text);
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("'" + text + "' is no URL: " + e.getReason(), e);
+      throw new IllegalArgumentException("'" + text + "' is not a URL: " + e.getReason(), e);
     }
     String host = uri.getHost();
     int port = uri.getPort();
@@ -49,7 +49,7 @@ record PeerUrl(boolean isSecure, String host, int port) {
     boolean isSecure = "https".equals(uri.getScheme());
     if (!(isSecure || "http".equals(uri.getScheme())) || host == null || port < 0) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no peer URL; wanted 'http://host:port' or 'https://host:port'");
+          "'" + text + "' is not a peer URL; expected 'http://host:port' or 'https://host:port'");
     }
     if (port < 1 || port > PORT_MAX) {
       throw new IllegalArgumentException(
@@ -74,7 +74,7 @@ record PeerUrl(boolean isSecure, String host, int port) {
     try {
       return new InetSocketAddress(InetAddress.getByAddress(address), port);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address of " + address.length + " bytes", e);
+      throw new IllegalStateException("an IP address cannot have " + address.length + " bytes", e);
     }
   }
 }

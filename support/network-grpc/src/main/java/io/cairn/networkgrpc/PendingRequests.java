@@ -33,7 +33,7 @@ final class PendingRequests {
   void ask(Link link, Bytes request, long timeoutNanos, CompletableFuture<Bytes> answer) {
     if (waiting.size() >= WAITING_MAX) {
       answer.completeExceptionally(
-          new IOException(link.name() + " has " + WAITING_MAX + " requests to answer already"));
+          new IOException(link.name() + " already has " + WAITING_MAX + " requests in flight"));
       return;
     }
     long id = ++lastId;
@@ -77,7 +77,7 @@ final class PendingRequests {
   private void expired(long id, String member) {
     Waiting late = waiting.remove(id);
     if (late != null) {
-      late.answer.completeExceptionally(new TimeoutException(member + " has not answered in time"));
+      late.answer.completeExceptionally(new TimeoutException(member + " did not respond in time"));
     }
   }
 }

@@ -73,7 +73,7 @@ final class Pinger {
     } else if (++pingTicks
         >= (unheardTicks < TICKS_OF_SILENCE ? TICKS_WHILE_HEARD : TICKS_OF_SILENCE)) {
       long millis = environment.options().silenceMillis() * pingTicks / TICKS_OF_SILENCE;
-      peer.silent("no answer for " + millis + " ms");
+      peer.silent("the peer has not responded for " + millis + " ms");
       return;
     }
     timer = tickLater();

@@ -128,7 +128,7 @@ final class GrpcPeerNetworkTest {
       one.network.reach(2, List.of("ftp://127.0.0.1:1", deaf, two.url()));
 
       one.events.await("connected 2 102 1");
-      one.events.awaitPart("wanted 'http://host:port'");
+      one.events.awaitPart("expected 'http://host:port'");
     }
   }
 
@@ -242,7 +242,7 @@ final class GrpcPeerNetworkTest {
 
       one.events.await("lost 2");
 
-      one.events.awaitPart("no answer to the handshake");
+      one.events.awaitPart("the handshake timed out");
     }
   }
 
@@ -329,7 +329,7 @@ final class GrpcPeerNetworkTest {
           .hasCauseInstanceOf(IllegalArgumentException.class);
       assertThatThrownBy(() -> caller.network.ask("https://a:1", LONG).toCompletableFuture().get())
           .hasCauseInstanceOf(IOException.class)
-          .hasMessageContaining("this server has no TLS");
+          .hasMessageContaining("built without TLS support");
     }
   }
 

@@ -37,7 +37,7 @@ final class HandshakeTest {
 
       one.events.await("refused 3 OTHER_MEMBER");
 
-      two.events.awaitPart("1 looks for member 3 at the address of member 2");
+      two.events.awaitPart("1 expected member 3 at the address of member 2");
     }
   }
 

@@ -157,7 +157,7 @@ final class PeerRequestTest {
       }
 
       assertThatThrownBy(() -> get(one.network.request(2, Bytes.utf8("x"), LONG)))
-          .hasMessageContaining("1024 requests to answer already");
+          .hasMessageContaining("1024 requests in flight");
     }
   }
 

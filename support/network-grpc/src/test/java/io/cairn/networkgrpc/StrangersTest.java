@@ -47,7 +47,8 @@ final class StrangersTest {
       three.reach(one);
 
       three.events.await("connected 1 101 1");
-      assertThat(one.events.count("too many connections: 1 of members and 65 of others")).isOne();
+      assertThat(one.events.count("too many connections: 1 from members and 65 from other"))
+          .isOne();
       assertThat(two.events.startingWith("lost")).isEmpty();
     }
   }
@@ -62,7 +63,7 @@ final class StrangersTest {
 
       TestMember.connect(one, two);
 
-      one.events.awaitPart("too many connections: 0 of members and 5 of others");
+      one.events.awaitPart("too many connections: 0 from members and 5 from other");
     }
   }
 
@@ -92,7 +93,7 @@ final class StrangersTest {
         awaitProcessed(stalled);
       }
 
-      awaitText(sockets.getFirst(), "have sent too much at once");
+      awaitText(sockets.getFirst(), "have exceeded their memory limit");
       newcomer.reach(one);
       newcomer.network.send(1, Channel.CONSENSUS, Bytes.of(new byte[1 << 20]));
       one.events.await("CONSENSUS 2 1048576 bytes");

@@ -127,7 +127,8 @@ final class WireFormTest {
     later[3] = 2;
     assertThatThrownBy(() -> Handshake.parse(later))
         .isInstanceOf(MalformedInput.class)
-        .hasMessage("it speaks versions 2 to 7 of the peer protocol, this member 1 to 1");
+        .hasMessage(
+            "it supports versions 2 to 7 of the peer protocol, but this member supports 1 to 1");
   }
 
   static Stream<Long> seeds() {

@@ -143,7 +143,7 @@ final class StartMistakesTest {
     var ended = ServerProcess.startInVain(scratch);
 
     assertThat(lastWords(ended))
-        .contains("'member/CURRENT' is damaged: the file is missing", "Restore the directory");
+        .contains("'member/CURRENT' is damaged: it is missing", "Restore the directory");
   }
 
   @Test

@@ -67,7 +67,7 @@ public final class DirectoryLock implements AutoCloseable {
       throw new StorageException.Failed("cannot use the directory '" + directory + "'", e);
     }
     if (!register(real)) {
-      throw inUse(directory, "this process already; close what has opened it first");
+      throw inUse(directory, "this process; close the engine that opened it first");
     }
     FileChannel file = null;
     boolean acquired = false;
@@ -81,7 +81,7 @@ public final class DirectoryLock implements AutoCloseable {
       acquired = true;
       return new DirectoryLock(real, file);
     } catch (OverlappingFileLockException _) {
-      throw inUse(directory, "this process already, through another class loader");
+      throw inUse(directory, "this process, through another class loader");
     } catch (IOException e) {
       String reason =
           e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());

@@ -109,7 +109,7 @@ final class UnixSocketTest {
   void fileThatIsNoSocketStays() throws Exception {
     Path file = Files.writeString(folder.resolve("client"), "precious");
 
-    assertThatThrownBy(() -> start(file)).hasMessageContaining("is no socket");
+    assertThatThrownBy(() -> start(file)).hasMessageContaining("is not a socket");
 
     assertThat(file).hasContent("precious");
   }

@@ -7,6 +7,7 @@ import io.cairn.consensusraft.wire.SnapshotMessage;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * abandoned. The leader is notified and decides whether to begin again.
  */
 @OnLane("snapshot")
-final class StateSender {
+final class SnapshotSender {
   static final int SENDING_MAX = 2;
   static final int UNANSWERED_MAX = 16;
 
@@ -37,8 +38,8 @@ final class StateSender {
   static final long UNANSWERED_BYTES_MAX = 8 << 20;
 
   private static final long SECOND = 1_000_000_000;
-  private static final long AGAIN_NANOS = 2 * SECOND;
-  private static final long GIVE_UP_NANOS = 20 * SECOND;
+  private static final long RETRY_NANOS = 2 * SECOND;
+  private static final long TIMEOUT_NANOS = 20 * SECOND;
 
   /**
    * How long a connected receiver may work on a part. Meanwhile the source may hold a view of the
@@ -60,18 +61,18 @@ final class StateSender {
   private final TransferThrottle transferThrottle;
   private final TransferMetrics.Direction metrics;
 
-  private final TreeMap<Long, OutgoingTransfer> sendings = new TreeMap<>();
+  private final TreeMap<Long, OutgoingTransfer> transfers = new TreeMap<>();
 
   /**
    * A sender without transfers.
    *
    * @param bytesPerSecondMax 0 for no limit
    */
-  StateSender(
+  SnapshotSender(
       SnapshotMessenger snapshotMessenger,
       StateMachine machine,
       SnapshotOutcomes outcomes,
-      SnapshotExchange.Surroundings surroundings,
+      SnapshotTransfers.Surroundings surroundings,
       LazyLane lane,
       long bytesPerSecondMax) {
     this.snapshotMessenger = snapshotMessenger;
@@ -88,20 +89,20 @@ final class StateSender {
 
   /** Begins to send to a member, as the leader of {@code term}. */
   void begin(long member, long term) {
-    OutgoingTransfer earlier = sendings.get(member);
+    OutgoingTransfer earlier = transfers.get(member);
     if (earlier != null && earlier.term == term) {
       return;
     }
     if (earlier != null) {
-      end(earlier, "another transfer begins", 0);
+      end(earlier, "a newer transfer replaced it", 0);
     }
-    if (sendings.size() >= SENDING_MAX) {
+    if (transfers.size() >= SENDING_MAX) {
       failLater(member);
       return;
     }
     long transfer = rng.next();
     Bytes begin = snapshotMessenger.encode(member, new SnapshotMessage.Begin(transfer, term));
-    sendings.put(member, new OutgoingTransfer(member, transfer, term, begin, time.nanos()));
+    transfers.put(member, new OutgoingTransfer(member, transfer, term, begin, time.nanos()));
     metrics.begun(member);
     events.info("sending a snapshot", field("to", Long.toHexString(member)), field("term", term));
     snapshotMessenger.send(member, begin);
@@ -158,14 +159,14 @@ final class StateSender {
     if (wait > 0 && !outgoingTransfer.source.fallsBehind()) {
       scheduler.after(wait, lane.get(), () -> produce(outgoingTransfer));
     } else {
-      lane.get().execute(() -> produce(outgoingTransfer));
+      lane.execute(() -> produce(outgoingTransfer));
     }
   }
 
   private void produce(OutgoingTransfer outgoingTransfer) {
     outgoingTransfer.pumping = false;
     SnapshotSource source = outgoingTransfer.source;
-    if (source == null || sendings.get(outgoingTransfer.member) != outgoingTransfer) {
+    if (source == null || transfers.get(outgoingTransfer.member) != outgoingTransfer) {
       return;
     }
     long begun = time.nanos();
@@ -211,7 +212,7 @@ final class StateSender {
   }
 
   private @Nullable OutgoingTransfer find(long member, long transfer) {
-    OutgoingTransfer outgoingTransfer = sendings.get(member);
+    OutgoingTransfer outgoingTransfer = transfers.get(member);
     return outgoingTransfer != null && outgoingTransfer.transfer == transfer
         ? outgoingTransfer
         : null;
@@ -219,7 +220,7 @@ final class StateSender {
 
   /** Ends all transfers. */
   void endAll(String why) {
-    for (OutgoingTransfer outgoingTransfer : sendings.values().toArray(new OutgoingTransfer[0])) {
+    for (OutgoingTransfer outgoingTransfer : transfers.values().toArray(new OutgoingTransfer[0])) {
       end(outgoingTransfer, why, 0);
     }
   }
@@ -227,7 +228,7 @@ final class StateSender {
   private void end(OutgoingTransfer outgoingTransfer, String why, long pauseNanos) {
     forget(outgoingTransfer);
     metrics.failed(outgoingTransfer.member);
-    snapshotMessenger.say(
+    snapshotMessenger.send(
         outgoingTransfer.member, new SnapshotMessage.Cancelled(outgoingTransfer.transfer, why));
     if (pauseNanos > 0) {
       failLater(outgoingTransfer.member);
@@ -237,7 +238,7 @@ final class StateSender {
   }
 
   private void forget(OutgoingTransfer outgoingTransfer) {
-    sendings.remove(outgoingTransfer.member);
+    transfers.remove(outgoingTransfer.member);
     SnapshotSource source = outgoingTransfer.source;
     if (source != null) {
       source.close();
@@ -271,23 +272,23 @@ final class StateSender {
    * @return whether a transfer remains to be checked
    */
   boolean check(long now) {
-    for (Iterator<OutgoingTransfer> i = sendings.values().iterator(); i.hasNext(); ) {
+    for (Iterator<OutgoingTransfer> i = transfers.values().iterator(); i.hasNext(); ) {
       OutgoingTransfer outgoingTransfer = i.next();
       boolean reachable = snapshotMessenger.isConnected(outgoingTransfer.member);
       long silentNanos = now - outgoingTransfer.lastNewsNanos;
-      if (silentNanos > GIVE_UP_NANOS
+      if (silentNanos > TIMEOUT_NANOS
           && !(reachable && mayBeWorking(outgoingTransfer, silentNanos))) {
         i.remove();
-        end(outgoingTransfer, "no answer", 0);
+        end(outgoingTransfer, "the receiver did not respond", 0);
       } else if (now - Math.max(outgoingTransfer.lastNewsNanos, outgoingTransfer.lastSentNanos)
-          > AGAIN_NANOS) {
+          > RETRY_NANOS) {
         outgoingTransfer.lastSentNanos = now;
         outgoingTransfer
             .again()
             .forEach(frame -> snapshotMessenger.send(outgoingTransfer.member, frame));
       }
     }
-    return !sendings.isEmpty();
+    return !transfers.isEmpty();
   }
 
   /**

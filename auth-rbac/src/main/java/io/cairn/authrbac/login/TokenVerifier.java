@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * the most recently used credentials unhashed, which saves busy clients a hash per request.
  */
 @ThreadSafe
-final class Verifier<V> {
+final class TokenVerifier<V> {
   private final FairQueue<V> queue;
   private final ExpiringCache<V> byDigest;
   private final ExpiringCache<V> recent;
 
-  Verifier(FairQueue<V> queue, LongSupplier clockMillis, long cacheBytes) {
+  TokenVerifier(FairQueue<V> queue, LongSupplier clockMillis, long cacheBytes) {
     this.queue = queue;
     this.byDigest = new ExpiringCache<>(clockMillis, cacheBytes - cacheBytes / 4);
     this.recent = new ExpiringCache<>(clockMillis, cacheBytes / 4);

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class JsonObjectsTest {
+final class JsonObjectSplitterTest {
   private final List<String> found = new ArrayList<>();
-  private final JsonObjects objects = new JsonObjects(40);
+  private final JsonObjectSplitter objects = new JsonObjectSplitter(40);
 
   private void add(Bytes object) {
     found.add(new String(object.toByteArray(), UTF_8));

@@ -1,31 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp;
 
-import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts long pages of {@code /kv} to JSON on a separate lane. With many small keys, the
  * conversion would noticeably delay the other clients of the event loop.
  */
 @ThreadSafe
-final class LongTexts {
+final class JsonRenderer {
   /** Below this size, the conversion is faster than the handoff to the lane. */
   private static final long LONG_BYTES = 64 * 1024;
 
-  private final Scheduler scheduler;
+  private final LazyLane lane;
 
-  /** Created on first use; guarded by this. */
-  private @Nullable Lane lane;
-
-  LongTexts(Scheduler scheduler) {
-    this.scheduler = scheduler;
+  JsonRenderer(Scheduler scheduler) {
+    this.lane = new LazyLane(scheduler, "json");
   }
 
   /**
@@ -39,16 +35,7 @@ final class LongTexts {
       return;
     }
     response.when(
-        CompletableFuture.supplyAsync(json, lane()::execute),
+        CompletableFuture.supplyAsync(json, lane::execute),
         text -> response.send(HttpResponseStatus.OK, HttpResponder.JSON, text, more));
-  }
-
-  private synchronized Lane lane() {
-    Lane created = lane;
-    if (created == null) {
-      created = scheduler.lane("json");
-      lane = created;
-    }
-    return created;
   }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * crash an engine shows a prefix of the commits (S4), so that row always matches the records.
  */
 @OnLane("snapshot")
-final class IncomingState implements SnapshotSink {
+final class IncomingSnapshot implements SnapshotSink {
   /** The row of {@link Tables#META} with the progress; deleted when the snapshot is complete. */
   static final Bytes RECEIVING = Bytes.utf8("receiving");
 
@@ -38,7 +38,7 @@ final class IncomingState implements SnapshotSink {
   private static final long BARRIER_BYTES = 64 << 20;
   private static final int REMOVALS_MAX = 10_000;
 
-  private final StateTransfers transfers;
+  private final EngineSnapshots transfers;
   private final ReplicatedState machine;
 
   private StorageEngine engine;
@@ -57,7 +57,7 @@ final class IncomingState implements SnapshotSink {
   private PartFormat.@Nullable End end;
 
   /** Builds the index from the records received so far; null if there are none. */
-  private @Nullable StateBuilder builder;
+  private @Nullable SnapshotLoader builder;
 
   private @Nullable ReceivedState received;
 
@@ -66,8 +66,8 @@ final class IncomingState implements SnapshotSink {
   private boolean installed;
 
   /** Continues in {@code engine}, whose content is that of {@code progress}. */
-  IncomingState(
-      StateTransfers transfers,
+  IncomingSnapshot(
+      EngineSnapshots transfers,
       ReplicatedState machine,
       StorageEngine engine,
       ResumePoint progress) {
@@ -110,10 +110,10 @@ final class IncomingState implements SnapshotSink {
     WireCursor in = PartFormat.open(part);
     int kind = (int) in.varint();
     if (stage == 0 ? kind != PartFormat.BEGIN : kind < stage || kind == PartFormat.BEGIN) {
-      throw in.malformed("a part of kind " + kind + " does not follow one of kind " + stage);
+      throw in.malformed("a part of kind " + kind + " cannot follow a part of kind " + stage);
     }
     if (survivorsOpen && kind != PartFormat.SURVIVORS) {
-      throw in.malformed("survivors are missing");
+      throw in.malformed("the list of records that survived compaction is missing");
     }
     switch (kind) {
       case PartFormat.BEGIN -> begin(PartFormat.Begin.decode(in));
@@ -122,11 +122,11 @@ final class IncomingState implements SnapshotSink {
       case PartFormat.TABLE -> table(in);
       case PartFormat.END -> {
         if (end != null) {
-          throw in.malformed("the state has ended before");
+          throw in.malformed("a part arrived after the end of the snapshot");
         }
         end = PartFormat.End.decode(in);
       }
-      default -> throw in.malformed("'" + kind + "' is not a kind of part");
+      default -> throw in.malformed("unknown kind of part '" + kind + "'");
     }
     stage = kind;
     bytesSinceBarrier += part.length();
@@ -140,7 +140,7 @@ final class IncomingState implements SnapshotSink {
   public AppliedPoint complete() {
     PartFormat.End sent = end;
     if (sent == null || received != null) {
-      throw new IllegalStateException("a state is completed once, when all parts have arrived");
+      throw new IllegalStateException("the snapshot is incomplete, or was already completed");
     }
     // A failure from here on would happen again with the same content.
     remains = NextEngine.Remains.DISCARDED;
@@ -167,7 +167,7 @@ final class IncomingState implements SnapshotSink {
   public void install() {
     ReceivedState complete = received;
     if (complete == null) {
-      throw new IllegalStateException("only a complete state is installed");
+      throw new IllegalStateException("cannot install an incomplete snapshot");
     }
     installed = true;
     transfers.install(machine, complete);
@@ -191,7 +191,7 @@ final class IncomingState implements SnapshotSink {
     buildAnew();
     if (begin.cluster() != transfers.cluster()) {
       throw new IllegalArgumentException(
-          "the state is of cluster %x, this member is of cluster %x"
+          "the snapshot belongs to cluster %x, but this member belongs to cluster %x"
               .formatted(begin.cluster(), transfers.cluster()));
     }
     Bytes behind = begin.behind();
@@ -210,7 +210,7 @@ final class IncomingState implements SnapshotSink {
               progress.last());
     } else {
       throw new IllegalArgumentException(
-          "the sender goes on behind another record than the last one that is here");
+          "the sender resumed after a record that is not the last one received");
     }
   }
 
@@ -224,7 +224,7 @@ final class IncomingState implements SnapshotSink {
       RevisionKey place = keys.read(in);
       Bytes key = place.encode();
       if (key.compareTo(last) <= 0 || place.main() > revision) {
-        throw in.malformed("records do not come in order");
+        throw in.malformed("the records are out of order");
       }
       last = key;
       batch.add(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, in.bytes())));
@@ -238,7 +238,7 @@ final class IncomingState implements SnapshotSink {
 
   private void readAhead() {
     try {
-      builder().readAhead(OutgoingState.behind(progress.last()));
+      builder().readAhead(OutgoingSnapshot.behind(progress.last()));
     } catch (RuntimeException unreadable) {
       // The next attempt would fail in the same way.
       remains = NextEngine.Remains.DISCARDED;
@@ -248,7 +248,7 @@ final class IncomingState implements SnapshotSink {
 
   private void survivors(WireCursor in) {
     if (stage == PartFormat.SURVIVORS && !survivorsOpen) {
-      throw in.malformed("survivors come behind the last ones");
+      throw in.malformed("the list of records that survived compaction continues after its end");
     }
     Bytes until = in.bytes();
     boolean lastOnes = in.bool();
@@ -269,9 +269,9 @@ final class IncomingState implements SnapshotSink {
         if (!found) {
           remains = NextEngine.Remains.DISCARDED;
           throw new IllegalArgumentException(
-              "record " + key + " of the sender is missing among those that have arrived");
+              "the sender lists record " + key + ", which was not received");
         }
-        compared = OutgoingState.behind(key);
+        compared = OutgoingSnapshot.behind(key);
       }
       while (lastOnes && held.next()) {
         removals.add(held.key());
@@ -287,7 +287,7 @@ final class IncomingState implements SnapshotSink {
         Tables.ALL.stream()
             .filter(known -> known.name().equals(name) && !known.equals(Tables.REVISIONS))
             .findFirst()
-            .orElseThrow(() -> in.malformed("there is no table '" + name + "'"));
+            .orElseThrow(() -> in.malformed("unknown table '" + name + "'"));
     List<Mutation> batch = new ArrayList<>();
     if (!tablesCleared) {
       // Remove the leftovers of an earlier transfer.
@@ -309,10 +309,10 @@ final class IncomingState implements SnapshotSink {
     return new Mutation.Put(Tables.META, RECEIVING, progress.encode());
   }
 
-  private StateBuilder builder() {
-    StateBuilder begun = builder;
+  private SnapshotLoader builder() {
+    SnapshotLoader begun = builder;
     if (begun == null) {
-      begun = new StateBuilder(engine, transfers.newIndex());
+      begun = new SnapshotLoader(engine, transfers.newIndex());
       builder = begun;
     }
     return begun;
@@ -320,7 +320,7 @@ final class IncomingState implements SnapshotSink {
 
   /** Discards the index built so far, because the records have changed. */
   private void buildAnew() {
-    StateBuilder begun = builder;
+    SnapshotLoader begun = builder;
     builder = null;
     if (begun != null) {
       begun.close();
@@ -332,7 +332,7 @@ final class IncomingState implements SnapshotSink {
       StoredNumbers numbers = StoredNumbers.of(view);
       if (!numbers.equals(sent)) {
         throw new IllegalStateException(
-            "the received state stands at " + numbers + ", the sent one at " + sent);
+            "the received snapshot is at " + numbers + ", but the sent one is at " + sent);
       }
     }
   }

@@ -9,6 +9,7 @@ import io.cairn.consensusraft.wire.SnapshotCodec.Frame;
 import io.cairn.consensusraft.wire.SnapshotMessage;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
@@ -21,15 +22,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * Both ends of snapshot transfers (C13). Public methods may be called from any thread and return at
  * once; the work happens on one lane.
  *
- * <p>{@link StateSender} sends and {@link StateReceiver} receives. This class passes messages to
- * them on their lane, and checks their transfers for timeouts as long as there are any.
+ * <p>{@link SnapshotSender} sends and {@link SnapshotReceiver} receives. This class passes messages
+ * to them on their lane, and checks their transfers for timeouts as long as there are any.
  *
- * <p><b>Bounds.</b> One snapshot comes in at a time and {@link StateSender#SENDING_MAX} go out,
- * each with at most {@link StateSender#UNANSWERED_MAX} parts in flight, which is less than the
+ * <p><b>Bounds.</b> One snapshot comes in at a time and {@link SnapshotSender#SENDING_MAX} go out,
+ * each with at most {@link SnapshotSender#UNANSWERED_MAX} parts in flight, which is less than the
  * network queues.
  */
 @ThreadSafe
-public final class SnapshotExchange {
+public final class SnapshotTransfers {
   private static final long CHECK_NANOS = 500_000_000;
   private static final long WAITING_BYTES_MAX = 32 << 20;
 
@@ -40,8 +41,8 @@ public final class SnapshotExchange {
   private final EventLog events;
 
   // All fields below belong to the lane.
-  private final StateSender sender;
-  private final StateReceiver receiver;
+  private final SnapshotSender sender;
+  private final SnapshotReceiver receiver;
   private boolean checking;
   private boolean closed;
 
@@ -66,7 +67,7 @@ public final class SnapshotExchange {
       TransferMetrics metrics) {}
 
   /** An exchange without transfers. */
-  public SnapshotExchange(
+  public SnapshotTransfers(
       Member self, StateMachine machine, SnapshotOutcomes outcomes, Surroundings surroundings) {
     this.self = self;
     this.scheduler = surroundings.scheduler;
@@ -76,33 +77,32 @@ public final class SnapshotExchange {
     SnapshotMessenger snapshotMessenger =
         new SnapshotMessenger(self.id, self.incarnation, surroundings.network);
     this.sender =
-        new StateSender(
+        new SnapshotSender(
             snapshotMessenger, machine, outcomes, surroundings, lane, self.bytesPerSecondMax);
-    this.receiver = new StateReceiver(snapshotMessenger, machine, outcomes, surroundings);
+    this.receiver = new SnapshotReceiver(snapshotMessenger, machine, outcomes, surroundings);
   }
 
   /** Sends a snapshot to a member, as the leader of {@code term}. */
   public void send(long member, long term) {
-    lane.get()
-        .execute(() -> {
-          if (!closed) {
-            sender.begin(member, term);
-            keepChecking();
-          }
-        });
+    lane.execute(() -> {
+      if (!closed) {
+        sender.begin(member, term);
+        keepChecking();
+      }
+    });
   }
 
   /** This member no longer leads: ends outgoing transfers. */
   public void stopSending() {
-    if (!lane.isMade()) {
+    if (!lane.isCreated()) {
       return;
     }
-    lane.get().execute(() -> sender.endAll("the sender does not lead any more"));
+    lane.execute(() -> sender.endAll("the sender is no longer the leader"));
   }
 
   /** A received snapshot has been installed. */
   public void installed(ReceivedSnapshot receivedSnapshot) {
-    lane.get().execute(() -> receiver.finish(receivedSnapshot, true));
+    lane.execute(() -> receiver.finish(receivedSnapshot, true));
   }
 
   /**
@@ -111,11 +111,10 @@ public final class SnapshotExchange {
    * @param reached whether this member has reached its position by itself
    */
   public void ignored(ReceivedSnapshot receivedSnapshot, boolean reached) {
-    lane.get()
-        .execute(() -> {
-          receivedSnapshot.sink().close();
-          receiver.finish(receivedSnapshot, reached);
-        });
+    lane.execute(() -> {
+      receivedSnapshot.sink().close();
+      receiver.finish(receivedSnapshot, reached);
+    });
   }
 
   /** A message has arrived. */
@@ -124,28 +123,26 @@ public final class SnapshotExchange {
       return;
     }
     waitingBytes.addAndGet(bytes.length());
-    lane.get()
-        .execute(() -> {
-          waitingBytes.addAndGet(-bytes.length());
-          take(from, bytes);
-        });
+    lane.execute(() -> {
+      waitingBytes.addAndGet(-bytes.length());
+      take(from, bytes);
+    });
   }
 
   /** Ends all transfers; {@code then} runs on the lane, after all calls to the state machine. */
   public void close(Runnable then) {
-    if (!lane.isMade()) {
+    if (!lane.isCreated()) {
       then.run();
       return;
     }
-    lane.get()
-        .execute(() -> {
-          if (!closed) {
-            sender.endAll("the sender stops");
-            receiver.end("the receiver stops");
-            closed = true;
-          }
-          then.run();
-        });
+    lane.execute(() -> {
+      if (!closed) {
+        sender.endAll("the sender is stopping");
+        receiver.end("the receiver is stopping");
+        closed = true;
+      }
+      then.run();
+    });
   }
 
   private void take(long from, Bytes bytes) {

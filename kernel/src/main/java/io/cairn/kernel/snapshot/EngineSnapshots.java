@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  * Sends snapshots of this member's state, and receives those of others into the {@link NextEngine}.
  */
 @OnLane("snapshot")
-public final class StateTransfers implements Snapshots, AutoCloseable {
+public final class EngineSnapshots implements Snapshots, AutoCloseable {
   private final long cluster;
   private final long self;
   private final StatePublisher statePublisher;
@@ -43,7 +43,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
   private final NextEngine next;
 
   // Guarded by this: the running transfers to other members.
-  private final Set<OutgoingState> sending = new LinkedHashSet<>();
+  private final Set<OutgoingSnapshot> sending = new LinkedHashSet<>();
 
   /**
    * Transfers of member {@code self}.
@@ -52,7 +52,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
    * @param background removes the remains of incoming transfers that will not be resumed
    * @param whenDamaged receives the damage that sending finds in this member's state
    */
-  public StateTransfers(
+  public EngineSnapshots(
       long cluster,
       long self,
       StatePublisher statePublisher,
@@ -80,13 +80,13 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
 
   @Override
   public SnapshotSource send(Bytes resumeFrom) {
-    return send(resumeFrom, Scale.bytes(OutgoingState.PART_BYTES));
+    return send(resumeFrom, Scale.bytes(OutgoingSnapshot.PART_BYTES));
   }
 
   /** Tests choose small parts. */
   SnapshotSource send(Bytes resumeFrom, int partBytes) {
-    OutgoingState source =
-        new OutgoingState(
+    OutgoingSnapshot source =
+        new OutgoingSnapshot(
             statePublisher.state().store(),
             cluster,
             self,
@@ -103,7 +103,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
   @Override
   public SnapshotSink receive(ReplicatedState machine) {
     NextEngine.Opened opened = next.begin();
-    return new IncomingState(this, machine, opened.engine(), opened.progress());
+    return new IncomingSnapshot(this, machine, opened.engine(), opened.progress());
   }
 
   /** Whether a snapshot is being received; any thread. */
@@ -114,11 +114,11 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
   /** Closes all transfers; no new ones are started. */
   @Override
   public void close() {
-    List<OutgoingState> open;
+    List<OutgoingSnapshot> open;
     synchronized (this) {
       open = List.copyOf(sending);
     }
-    open.forEach(OutgoingState::close);
+    open.forEach(OutgoingSnapshot::close);
     next.close();
   }
 
@@ -156,7 +156,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
     // Check before anything changes on disk.
     InvariantViolation.check(
         received.point().appliedIndex() > statePublisher.state().appliedIndex(),
-        "only a later state is installed");
+        "an installed snapshot is newer than the applied state");
     Runnable removal = home.switchToNext();
     StateStore former = machine.install(received);
     retirement.closeWhenUnused(former, () -> remove(removal));
@@ -176,7 +176,7 @@ public final class StateTransfers implements Snapshots, AutoCloseable {
     }
   }
 
-  private synchronized void sent(OutgoingState source) {
+  private synchronized void sent(OutgoingSnapshot source) {
     sending.remove(source);
   }
 }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  *
  * <p>It only finds where objects end; the parser decides whether they are well formed.
  */
-final class JsonObjects {
+final class JsonObjectSplitter {
   private static final byte[] NONE = {};
 
   private final int bytesMax;
@@ -25,7 +25,7 @@ final class JsonObjects {
   private boolean escaped;
 
   /** Accepts objects of at most {@code bytesMax} bytes. */
-  JsonObjects(int bytesMax) {
+  JsonObjectSplitter(int bytesMax) {
     this.bytesMax = bytesMax;
   }
 

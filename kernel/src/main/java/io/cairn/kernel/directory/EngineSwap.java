@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * with what to do; {@link IOException} if it cannot be read or written.
  */
 @OnLane("caller")
-public final class EngineExchange {
+public final class EngineSwap {
   private static final long NONE = 0;
 
   private final EngineListing listing;
@@ -38,7 +38,7 @@ public final class EngineExchange {
   private long next = NONE;
 
   /** Replaces the engine of {@code directory} on {@code disk}, which the caller has locked. */
-  public EngineExchange(Disk disk, MemberDirectory directory) {
+  public EngineSwap(Disk disk, MemberDirectory directory) {
     this.disk = disk;
     this.directory = directory;
     this.listing = new EngineListing(disk);
@@ -73,8 +73,8 @@ public final class EngineExchange {
     long current = listing.readCurrent().number();
     if (listing.list(EngineListing.COMPLETE).stream().anyMatch(number -> number > current)) {
       throw new IllegalStateException(
-          "the member stopped while it installed a state from another member; start it once with"
-              + " its current backend, stop it, and try again");
+          "the member stopped while it was installing a snapshot from another member; "
+              + "start it once with its current backend, stop it, and try again");
     }
     discard();
     next = current + 1;
@@ -99,7 +99,7 @@ public final class EngineExchange {
    * durable content equals that of the current one.
    */
   public void complete(String backend) throws IOException {
-    InvariantViolation.check(next != NONE, "an exchange is completed after it was begun");
+    InvariantViolation.check(next != NONE, "a swap has begun before it is completed");
     // The engine has synced its own files; this sync is a cheap precaution.
     disk.syncDirectory(EngineListing.folder(next));
     EngineListing.Current exchanged = new EngineListing.Current(next, backend);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 @OnLane("snapshot")
-final class OutgoingState implements SnapshotSource {
+final class OutgoingSnapshot implements SnapshotSource {
   /**
    * The size of a part. Parts pass through the young generation of the heap, which large ones would
    * fill: a member that sends parts of a megabyte collects its whole heap several times a second.
@@ -64,7 +64,7 @@ final class OutgoingState implements SnapshotSource {
   private final int partBytes;
   private final @Nullable ResumePoint wanted;
   private final Consumer<StorageException.Damaged> whenDamaged;
-  private final Consumer<OutgoingState> closed;
+  private final Consumer<OutgoingSnapshot> closed;
 
   private Stage stage = Stage.BEGIN;
   private @Nullable StoredNumbers atBegin;
@@ -100,14 +100,14 @@ final class OutgoingState implements SnapshotSource {
    *     cannot send a snapshot must not stay the leader
    * @param closed called when this is closed, possibly several times
    */
-  OutgoingState(
+  OutgoingSnapshot(
       StateStore store,
       long cluster,
       long self,
       int partBytes,
       @Nullable ResumePoint wanted,
       Consumer<StorageException.Damaged> whenDamaged,
-      Consumer<OutgoingState> closed) {
+      Consumer<OutgoingSnapshot> closed) {
     this.store = store;
     this.cluster = cluster;
     this.self = self;
@@ -142,7 +142,8 @@ final class OutgoingState implements SnapshotSource {
   @Override
   public AppliedPoint point() {
     if (stage != Stage.DONE || point == null) {
-      throw new IllegalStateException("a state that is being sent has its point at the end");
+      throw new IllegalStateException(
+          "the position of an outgoing snapshot is not known before its last part");
     }
     return point;
   }
@@ -295,7 +296,7 @@ final class OutgoingState implements SnapshotSource {
   private StorageView view() {
     StorageView view = store.tryView();
     if (view == null) {
-      throw new IllegalStateException("the state that is being sent has been replaced by another");
+      throw new IllegalStateException("the store was replaced while its snapshot was being sent");
     }
     return view;
   }

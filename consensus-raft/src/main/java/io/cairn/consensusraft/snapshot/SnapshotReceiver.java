@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * aborted.
  */
 @OnLane("snapshot")
-final class StateReceiver {
+final class SnapshotReceiver {
   private static final long IDLE_NANOS = 60_000_000_000L;
 
   private final SnapshotMessenger snapshotMessenger;
@@ -32,11 +32,11 @@ final class StateReceiver {
 
   private @Nullable IncomingTransfer incomingTransfer;
 
-  StateReceiver(
+  SnapshotReceiver(
       SnapshotMessenger snapshotMessenger,
       StateMachine machine,
       SnapshotOutcomes outcomes,
-      SnapshotExchange.Surroundings surroundings) {
+      SnapshotTransfers.Surroundings surroundings) {
     this.snapshotMessenger = snapshotMessenger;
     this.machine = machine;
     this.outcomes = outcomes;
@@ -49,17 +49,17 @@ final class StateReceiver {
     IncomingTransfer current = incomingTransfer;
     if (current != null && current.transfer == begin.transfer()) {
       // A repeated part: its acknowledgement was lost, or is on its way.
-      snapshotMessenger.say(
+      snapshotMessenger.send(
           frame.from(), new SnapshotMessage.Ready(begin.transfer(), current.resumeFrom));
       return;
     }
     if (current != null && (current.handedOver || begin.term() < current.term)) {
-      snapshotMessenger.say(
+      snapshotMessenger.send(
           frame.from(),
-          new SnapshotMessage.Cancelled(begin.transfer(), "another one is coming in"));
+          new SnapshotMessage.Cancelled(begin.transfer(), "another snapshot is being received"));
       return;
     }
-    end("another transfer begins");
+    end("a newer transfer replaced it");
     metrics.begun(frame.from());
     SnapshotSink sink;
     Bytes resumeFrom;
@@ -73,7 +73,7 @@ final class StateReceiver {
     }
     incomingTransfer = new IncomingTransfer(frame, begin.term(), sink, resumeFrom, time.nanos());
     events.info("receiving a snapshot", field("from", Long.toHexString(frame.from())));
-    snapshotMessenger.say(frame.from(), new SnapshotMessage.Ready(begin.transfer(), resumeFrom));
+    snapshotMessenger.send(frame.from(), new SnapshotMessage.Ready(begin.transfer(), resumeFrom));
   }
 
   void onPart(Frame frame, SnapshotMessage.Part part) {
@@ -92,7 +92,7 @@ final class StateReceiver {
       current.next++;
     }
     current.lastNewsNanos = time.nanos();
-    snapshotMessenger.say(current.from, new SnapshotMessage.Taken(current.transfer, current.next));
+    snapshotMessenger.send(current.from, new SnapshotMessage.Taken(current.transfer, current.next));
   }
 
   void onEnd(Frame frame, SnapshotMessage.End end) {
@@ -101,7 +101,7 @@ final class StateReceiver {
       return;
     }
     current.lastNewsNanos = time.nanos();
-    snapshotMessenger.say(
+    snapshotMessenger.send(
         current.from, new SnapshotMessage.Taken(current.transfer, end.sequence() + 1));
     if (current.handedOver) {
       return;
@@ -110,7 +110,7 @@ final class StateReceiver {
       AppliedPoint point = current.sink.complete();
       if (point.index() != end.point().index() || point.term() != end.point().term()) {
         throw new IllegalStateException(
-            "the state stands at " + point.index() + " instead of " + end.point().index());
+            "the snapshot is at index " + point.index() + " instead of " + end.point().index());
       }
     } catch (RuntimeException e) {
       end("the receiver failed");
@@ -143,12 +143,13 @@ final class StateReceiver {
         reached ? "received a snapshot" : "ignored a snapshot of an earlier leader",
         field("from", Long.toHexString(receivedSnapshot.from())),
         field("index", receivedSnapshot.point().index()));
-    snapshotMessenger.say(
+    snapshotMessenger.send(
         receivedSnapshot.from(),
         reached
             ? new SnapshotMessage.Done(
                 receivedSnapshot.transfer(), receivedSnapshot.point().index())
-            : new SnapshotMessage.Cancelled(receivedSnapshot.transfer(), "it was not taken"));
+            : new SnapshotMessage.Cancelled(
+                receivedSnapshot.transfer(), "the snapshot was not installed"));
   }
 
   private @Nullable IncomingTransfer expect(Frame frame) {
@@ -157,8 +158,9 @@ final class StateReceiver {
     if (current != null && current.transfer == transfer) {
       return current;
     }
-    snapshotMessenger.say(
-        frame.from(), new SnapshotMessage.Cancelled(transfer, "nothing is known of it"));
+    snapshotMessenger.send(
+        frame.from(),
+        new SnapshotMessage.Cancelled(transfer, "the receiver does not know this transfer"));
     return null;
   }
 
@@ -167,7 +169,7 @@ final class StateReceiver {
         "cannot receive a snapshot",
         field("from", Long.toHexString(from)),
         field("error", String.valueOf(cause)));
-    snapshotMessenger.say(
+    snapshotMessenger.send(
         from, new SnapshotMessage.Cancelled(transfer, "the receiver failed: " + cause));
   }
 
@@ -198,7 +200,7 @@ final class StateReceiver {
   boolean check(long now) {
     IncomingTransfer current = incomingTransfer;
     if (current != null && now - current.lastNewsNanos > IDLE_NANOS) {
-      end("nothing has come for a minute");
+      end("no data arrived for a minute");
     }
     return incomingTransfer != null;
   }

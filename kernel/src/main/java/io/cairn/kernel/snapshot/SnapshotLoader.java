@@ -24,7 +24,7 @@ import java.util.List;
  * <p>It reads everything that was stored, and compares it with the sender's count and hash.
  */
 @OnLane("snapshot")
-final class StateBuilder implements AutoCloseable {
+final class SnapshotLoader implements AutoCloseable {
   /** The bytes read after each part: more than a part holds, so that reading catches up. */
   private static final long READ_BYTES = 1 << 20;
 
@@ -39,7 +39,7 @@ final class StateBuilder implements AutoCloseable {
 
   private final Recovery recovery;
 
-  StateBuilder(StorageEngine engine, KeyIndex index) {
+  SnapshotLoader(StorageEngine engine, KeyIndex index) {
     this.index = index;
     this.engine = engine;
     this.recovery = new Recovery(engine, index, registries, List.of());
@@ -62,7 +62,8 @@ final class StateBuilder implements AutoCloseable {
     Recovery.Recovered point = recovery.run(check::add);
     if (check.count() != sent.count() || check.hash() != sent.hash()) {
       throw new IllegalStateException(
-          "the received state has %d records with hash %x, the sent one %d with hash %x"
+          ("the received snapshot has %d records with hash %x, but the sent one has %d with"
+                  + " hash %x")
               .formatted(check.count(), check.hash(), sent.count(), sent.hash()));
     }
     return new ReceivedState(new StateStore(engine, index), point, registries);

@@ -15,6 +15,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualTime;
@@ -25,19 +26,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A sender whose receiver, member 2, is connected and answers nothing. */
-final class StateSenderTest {
+final class SnapshotSenderTest {
   private static final long TRANSFER = 5;
 
   private final VirtualTime world = new VirtualTime();
   private final HandPlayedNetwork network = new HandPlayedNetwork(1);
   private final State state = new State();
   private final List<String> outcomes = new ArrayList<>();
-  private final StateSender sender =
-      new StateSender(
+  private final SnapshotSender sender =
+      new SnapshotSender(
           new SnapshotMessenger(1, 1, network),
           state,
           new Outcomes(),
-          new SnapshotExchange.Surroundings(
+          new SnapshotTransfers.Surroundings(
               network, world, world, new OneNumber(), new SilentLog(), new TransferMetrics()),
           new LazyLane(world, "snapshot"),
           0);

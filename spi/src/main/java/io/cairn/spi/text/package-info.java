@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Text formats that several modules write without a library. This package knows nothing of the
+ * store. Start reading at {@link JsonString}.
+ */
+package io.cairn.spi.text;
