@@ -64,6 +64,8 @@
       still use sun.misc.Unsafe, about which the JVM would otherwise complain once per run.
     -->
     <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+    <!-- Unit tests are short. They use up to half as much CPU without the optimizing compiler. -->
+    <short.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</short.jvm.options>
     <!-- -DskipTests skips everything; -DskipUnitTests leaves the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -100,7 +102,6 @@
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jmh.version>1.37</jmh.version>
     <jose4j.version>0.9.7</jose4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -372,11 +373,6 @@
         <version>${lmdbjava.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>${pcollections.version}</version>
@@ -465,42 +461,18 @@
           <version>${compiler-plugin.version}</version>
           <configuration>
             <release>25</release>
-            <!-- The compiler needs the -J flags below, which only a process of its own can take. -->
             <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
+            <!-- Error Prone and NullAway run in tidy's StaticAnalysisIT, which starts them once for all modules. -->
             <compilerArgs>
               <arg>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <!-- Must stay on one line. -->
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-              <!-- A short-lived compiler spends a third less CPU if it does not optimize itself. -->
+              <!-- A short-lived JVM uses less CPU without the optimizing compiler. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
             <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
               <path>
                 <groupId>com.google.dagger</groupId>
                 <artifactId>dagger-compiler</artifactId>
@@ -568,6 +540,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
+            <argLine>${argLine} ${short.jvm.options}</argLine>
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
             <properties>
@@ -694,7 +667,7 @@
 
   <profiles>
     <profile>
-      <!-- For try-cairn: what the server needs and nothing else, without the checks of a commit. -->
+      <!-- For "./build server" and "./build install": no tests and no checks. -->
       <id>quick</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
@@ -713,13 +686,6 @@
                 <failOnWarning>false</failOnWarning>
                 <showWarnings>false</showWarnings>
                 <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override">
-                  <path>
-                    <groupId>com.google.dagger</groupId>
-                    <artifactId>dagger-compiler</artifactId>
-                    <version>${dagger.version}</version>
-                  </path>
-                </annotationProcessorPaths>
               </configuration>
             </plugin>
           </plugins>
@@ -769,9 +735,26 @@
       </build>
     </profile>
     <profile>
-      <!-- What needs etcd, etcdctl, real processes or more time: the classes *IT of end-to-end. -->
+      <!-- Adds the tests that need other programs or more time: the classes named *IT. -->
       <id>ci</id>
       <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-path-for-static-analysis</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test-class-path.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>

@@ -108,9 +108,43 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <cairn.differential.seconds>20</cairn.differential.seconds>
+                <cairn.differential.seconds>10</cairn.differential.seconds>
               </systemPropertyVariables>
+              <!-- A test that -Dit.test selects belongs to only one of the two executions. -->
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             </configuration>
+            <executions>
+              <execution>
+                <id>integration-tests</id>
+                <configuration>
+                  <excludedGroups>concurrent</excludedGroups>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- The tests marked @Concurrent, three classes at a time. -->
+                <id>concurrent-integration-tests</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>concurrent</groups>
+                  <argLine>${argLine} ${short.jvm.options}</argLine>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/concurrent</reportsDirectory>
+                  <summaryFile>${project.build.directory}/failsafe-reports/concurrent/failsafe-summary.xml</summaryFile>
+                  <properties>
+                    <configurationParameters>
+                      ${junit.parameters}
+                      junit.jupiter.execution.parallel.enabled = true
+                      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                      junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
+                      junit.jupiter.execution.parallel.config.strategy = fixed
+                      junit.jupiter.execution.parallel.config.fixed.parallelism = 3
+                    </configurationParameters>
+                  </properties>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

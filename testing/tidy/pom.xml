@@ -22,6 +22,19 @@
     <!-- Tests only: there is nothing to hand out. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
+    <!-- The formatter and Error Prone use the compiler's internal packages. -->
+    <compiler.access>
+      --add-opens=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
+    </compiler.access>
   </properties>
 
   <dependencies>
@@ -155,6 +168,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_core</artifactId>
+      <version>${error-prone.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.google.googlejavaformat</groupId>
       <artifactId>google-java-format</artifactId>
       <scope>test</scope>
@@ -162,6 +181,12 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.uber.nullaway</groupId>
+      <artifactId>nullaway</artifactId>
+      <version>${nullaway.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -189,17 +214,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The formatter parses with the compiler's own parser. -->
-          <argLine>
-            ${argLine}
-            --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED
-            --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
-          </argLine>
+          <argLine>${argLine} ${short.jvm.options} ${compiler.access}</argLine>
         </configuration>
       </plugin>
     </plugins>
@@ -212,6 +227,9 @@
         <plugins>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <argLine>${argLine} -XX:+UseParallelGC ${compiler.access}</argLine>
+            </configuration>
           </plugin>
         </plugins>
       </build>

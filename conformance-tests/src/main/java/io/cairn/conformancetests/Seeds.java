@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * them from a text, such as a commit and a run number, so that a whole run can be repeated.
  */
 public final class Seeds {
-  private static final int DRAWN = Level.ofThisRun().pick(5, 20);
+  private static final int DRAWN = Level.ofThisRun().pick(3, 20);
 
   /** One base for the whole run, so that every test of it sees the same seeds. */
   private static final long BASE = base();

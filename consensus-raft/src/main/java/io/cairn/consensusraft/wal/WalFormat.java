@@ -22,8 +22,7 @@ final class WalFormat {
   static final long SEGMENT_MAGIC = 0x4c41574e52494143L; // "CAIRNWAL"
   static final int BATCH_MAGIC = 0x48435442; // "BTCH"
 
-  // Offsets within a batch header.
-  static final int BATCH_CRC = 0;
+  // Offsets within a batch header, which begins with its checksum.
   static final int BATCH_MAGIC_AT = 4;
   static final int BATCH_BODY = 8;
   static final int BATCH_FRAMES = 12;
@@ -32,8 +31,7 @@ final class WalFormat {
   static final int BATCH_COMMIT = 32;
   static final int BATCH_CHAIN = 40;
 
-  // Offsets within a frame.
-  static final int FRAME_CRC = 0;
+  // Offsets within a frame, which begins with its checksum.
   static final int FRAME_LENGTH = 4;
   static final int FRAME_TERM = 8;
   static final int FRAME_INDEX = 16;

@@ -9,4 +9,10 @@ final class ToySimulationTest extends SimulationConformance {
   protected Parts parts() {
     return Parts.ofCairn().withStorage(new ToyBackend());
   }
+
+  /** This backend rewrites its whole file at each barrier, so its runs are slow. */
+  @Override
+  protected int seeds() {
+    return 2;
+  }
 }

@@ -25,7 +25,9 @@ final class ExchangeCrashTest {
   private static final String OLD = "memory"; // As in FaultyHome.
   private static final String NEW = "other";
   private static final int ROWS = 3;
-  private static final Bytes VALUE = Bytes.of(new byte[8 << 20]); // Enough for a commit.
+
+  /** The value of the first row fills a batch, so that a copy takes more than one commit. */
+  private static final Bytes LARGE = Bytes.of(new byte[8 << 20]);
 
   @TempDir Path data;
 
@@ -105,7 +107,8 @@ final class ExchangeCrashTest {
     try (StorageEngine engine = home.engines().open()) {
       List<Mutation> batch = new ArrayList<>();
       for (int i = 0; i < ROWS; i++) {
-        batch.add(new Mutation.Put(Tables.LEASES, Bytes.utf8("row-" + i), VALUE));
+        Bytes key = Bytes.utf8("row-" + i);
+        batch.add(new Mutation.Put(Tables.LEASES, key, i == 0 ? LARGE : key));
       }
       engine.commit(batch);
       engine.barrier();

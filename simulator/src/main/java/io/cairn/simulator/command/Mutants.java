@@ -76,7 +76,7 @@ final class Mutants {
       Path classes = compile(mutant);
       for (int range = 0; range < (all ? RANGES : 1); range++) {
         long from = 1 + 1_000_000L * range;
-        String found = hunt(classes, from, from + mutant.seeds() - 1);
+        String found = hunt(classes, from, from + mutant.seeds() - 1, names.isEmpty());
         out.println(mutant.name() + ": " + found);
         survivors += found.startsWith("found") ? 0 : 1;
       }
@@ -271,13 +271,15 @@ final class Mutants {
     return text.substring(0, at) + String.join("\n", after) + text.substring(at + from.length());
   }
 
-  private static String hunt(Path classes, long from, long to)
+  private static String hunt(Path classes, long from, long to, boolean isShort)
       throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
+                // The optimizing compiler costs a short run more than it saves.
+                "-XX:TieredStopAtLevel=" + (isShort ? 1 : 4),
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 classes

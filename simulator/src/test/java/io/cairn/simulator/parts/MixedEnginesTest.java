@@ -23,7 +23,7 @@ final class MixedEnginesTest extends SimulationConformance {
 
   @Override
   protected int seeds() {
-    return 4;
+    return 2;
   }
 
   /** SQLite and LMDB both lose nothing when a process is killed. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users and roles travel with backups: from Cairn to etcd, and from etcd to Cairn. */
+@Concurrent
 final class AccessBackupIT {
   private static final String CHEAP_HASHES = "--bcrypt-cost=4";
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import io.cairn.apiprotos.etcdserverpb.AuthDisableRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthEnableRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserAddRequest;
@@ -23,99 +24,112 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The same requests, sent to etcd and to Cairn as different users, get the same answers. Needs etcd
- * 3.7: older releases leave out some of the checks.
+ * Cairn responds to random requests of different users as etcd 3.7 does.
+ *
+ * <p>Older releases of etcd omit some of the checks, and Debian has only those. The responses of
+ * etcd 3.7.1 are therefore recorded, as one checksum per hundred requests. With {@code
+ * -Dcairn.record=true} and etcd 3.7 in {@code PATH}, the test sends each request to both servers,
+ * shows the first difference, and records the checksums again.
  */
+@Concurrent
 final class AccessDifferentialIT {
-  private static final int REQUESTS = Integer.getInteger("cairn.requests", 4_000);
-  private static final String CHEAP_HASHES = "--bcrypt-cost=4";
-  private static final String NO_SYNC = "--unsafe-no-fsync";
+  private static final int REQUESTS = 4_000;
+  private static final int REQUESTS_PER_CHECKSUM = 100;
+  private static final Path RECORDINGS = Path.of("src/test/resources/io/cairn/endtoend");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
-  @ParameterizedTest(name = "-Dcairn.seed={0}")
-  @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
-  void sameRequestsOfSameUsersGetSameAnswers(long seed) throws Exception {
-    String tokens = seed % 2 == 0 ? "simple" : signedTokens();
-    try (ServerProcess etcd =
-            ServerProcess.start(
-                ServerProcess.Kind.ETCD,
-                folder.resolve("etcd"),
-                CHEAP_HASHES,
-                NO_SYNC,
-                "--auth-token",
-                tokens);
-        ServerProcess cairn =
-            ServerProcess.start(
-                ServerProcess.Kind.CAIRN,
-                folder.resolve("cairn"),
-                CHEAP_HASHES,
-                NO_SYNC,
-                "--auth-token",
-                tokens);
-        GrpcClient theirs = new GrpcClient(etcd.port());
-        GrpcClient ours = new GrpcClient(cairn.port())) {
-      StatusResponse status = theirs.maintenance().status(StatusRequest.getDefaultInstance());
-      assumeThat(status.getVersion()).as("the version of etcd").startsWith("3.7.");
+  @ParameterizedTest(name = "{1} tokens")
+  @CsvSource({"1, simple", "2, jwt"})
+  void responsesEqualThoseOfEtcd(long seed, String tokens) throws Exception {
+    Path recording = RECORDINGS.resolve("etcd-responses-" + tokens + ".txt");
+    List<Call> calls = calls(new RandomAccess(seed));
 
-      compare(new RandomAccess(seed), new Server(theirs), new Server(ours));
+    List<String> ours = responses(ServerProcess.Kind.CAIRN, tokens, calls);
+
+    if (Boolean.getBoolean("cairn.record")) {
+      List<String> theirs = responses(ServerProcess.Kind.ETCD, tokens, calls);
+      for (int i = 0; i < calls.size(); i++) {
+        assertThat(ours.get(i)).as("response %d, to %s", i, calls.get(i)).isEqualTo(theirs.get(i));
+      }
+      Files.write(recording, checksums(theirs));
     }
+    assertThat(checksums(ours))
+        .as("run with -Dcairn.record=true to see the responses that differ")
+        .containsExactlyElementsOf(Files.readAllLines(recording));
+  }
+
+  private record Call(String caller, Message request) {}
+
+  private List<String> responses(ServerProcess.Kind kind, String tokens, List<Call> calls)
+      throws Exception {
+    try (ServerProcess process =
+            ServerProcess.start(
+                kind,
+                directory.resolve(kind.name()),
+                "--bcrypt-cost=4",
+                "--unsafe-no-fsync",
+                "--auth-token=" + (tokens.equals("jwt") ? signedTokens() : tokens));
+        GrpcClient client = new GrpcClient(process.port())) {
+      StatusResponse status = client.maintenance().status(StatusRequest.getDefaultInstance());
+      assertThat(status.getVersion()).as("the version of %s", kind).startsWith("3.7.");
+      Server server = new Server(client);
+      return calls.stream().map(call -> server.answer(call.caller(), call.request())).toList();
+    }
+  }
+
+  private static List<String> checksums(List<String> responses) {
+    List<String> lines = new ArrayList<>();
+    for (int from = 0; from < responses.size(); from += REQUESTS_PER_CHECKSUM) {
+      int to = Math.min(from + REQUESTS_PER_CHECKSUM, responses.size());
+      CRC32 checksum = new CRC32();
+      checksum.update(String.join("\n", responses.subList(from, to)).getBytes(UTF_8));
+      lines.add("%d-%d %08x".formatted(from, to - 1, checksum.getValue()));
+    }
+    return lines;
   }
 
   /** Tokens that are outdated as soon as users or roles change. */
   private String signedTokens() throws IOException {
-    Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(64));
+    Path secret = Files.writeString(directory.resolve("secret"), "s".repeat(64));
     return "jwt,priv-key=" + secret + ",sign-method=HS256,ttl=1h";
   }
 
-  private static void compare(RandomAccess random, Server theirs, Server ours) {
-    same(
-        0,
-        "",
-        AuthUserAddRequest.newBuilder().setName("root").setPassword("pw").build(),
-        theirs,
-        ours);
-    same(
-        0,
-        "",
-        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build(),
-        theirs,
-        ours);
-    same(0, "", AuthEnableRequest.getDefaultInstance(), theirs, ours);
-    for (int i = 1; i <= REQUESTS; i++) {
+  private static List<Call> calls(RandomAccess random) {
+    List<Call> calls = new ArrayList<>();
+    calls.add(
+        new Call("", AuthUserAddRequest.newBuilder().setName("root").setPassword("pw").build()));
+    calls.add(
+        new Call(
+            "", AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build()));
+    calls.add(new Call("", AuthEnableRequest.getDefaultInstance()));
+    while (calls.size() < REQUESTS) {
       if (random.chance(12)) {
         String user = random.user();
         AuthenticateRequest login =
             AuthenticateRequest.newBuilder().setName(user).setPassword(random.password()).build();
-        same(i, user, login, theirs, ours);
+        calls.add(new Call(user, login));
       } else if (random.chance(30)) {
-        same(i, random.chance(85) ? "root" : random.user(), random.management(), theirs, ours);
+        calls.add(new Call(random.chance(85) ? "root" : random.user(), random.management()));
       } else {
         String caller = random.chance(4) ? "" : random.chance(3) ? "?" : random.user();
-        same(i, caller, random.use(), theirs, ours);
+        calls.add(new Call(caller, random.use()));
       }
     }
+    return calls;
   }
 
-  private static void same(int number, String caller, Message request, Server theirs, Server ours) {
-    String expected = theirs.answer(caller, request);
-    String actual = ours.answer(caller, request);
-    assertThat(actual)
-        .as(
-            "answer %d, to '%s': %s %s",
-            number, caller, request.getClass().getSimpleName(), request)
-        .isEqualTo(expected);
-  }
-
-  /** One of the two, and the tokens that users have got there. */
+  /** A server, and the tokens that it has issued to each user. */
   private static final class Server {
     private final GrpcClient client;
     private final Map<String, GrpcClient> sessions = new TreeMap<>();
@@ -137,7 +151,8 @@ final class AccessDifferentialIT {
           session = client.as(login(caller));
           sessions.put(caller, session);
         }
-        String answer = comparable(AccessCalls.call(session, request)).toString();
+        String answer =
+            TextFormat.printer().printToString(comparable(AccessCalls.call(session, request)));
         // Cairn refuses the signed tokens that these requests revoke. etcd does so only for keys.
         switch (request) {
           case AuthUserDeleteRequest deleted -> sessions.remove(deleted.getName());

@@ -10,6 +10,7 @@ import io.cairn.spi.storage.StorageBackend;
 import java.util.List;
 
 /** The same for longer: {@code -Dcairn.differential.seconds} is set by the profile ci. */
+@Concurrent
 final class BackendsSideBySideIT extends StorageDifferential {
   @Override
   protected List<StorageBackend> backends() {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The same requests, sent to etcd and to Cairn, get the same answers and leave the same history.
  */
+@Concurrent
 final class EtcdDifferentialIT {
   private static final int REQUESTS = 2_000;
 

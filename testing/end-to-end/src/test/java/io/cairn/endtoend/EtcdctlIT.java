@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl 3.4, unmodified, finds nothing to complain about. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Concurrent
 final class EtcdctlIT {
   private static final long SECONDS_MAX = 30;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a server under load again and again: every acknowledged write is there afterwards, at its
  * revision, and no revision is given out twice. {@code -Dcairn.kills=200} for the long run.
  */
+@Concurrent
 final class KillIT {
   private static final int KILLS = Integer.getInteger("cairn.kills", 6);
   private static final int IN_FLIGHT = 64;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * each engine, {@code -Dcairn.engine=lmdb} those of one engine only. Images that are wrong are left
  * in {@code target/power-cuts}.
  */
+@Concurrent
 final class PowerCutIT {
   private static final int IMAGES = Integer.getInteger("cairn.images", 30);
   private static final String ENGINE = System.getProperty("cairn.engine", "all");

@@ -32,6 +32,7 @@ public final class ProtocolIT {
     return List.of("rocksdb", others.get(Math.floorMod(Seeds.baseOfThisRun(), others.size())));
   }
 
+  @Concurrent
   @ParameterizedTest
   @MethodSource("backends")
   void cairnSpeaksTheProtocol(String backend) throws Exception {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The protocol kit with etcdctl's options, on servers that require a client certificate and a
  * login.
  */
+@Concurrent
 final class ProtocolLoginIT {
   private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
   @TempDir Path folder;

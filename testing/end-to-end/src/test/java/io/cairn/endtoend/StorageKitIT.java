@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The storage kit as it is handed out, one jar, on backends as they are handed out: one with native
  * libraries and one without. The modules of all four run the same suites.
  */
+@Concurrent
 final class StorageKitIT {
   private static final int PATIENCE_MINUTES = 10;
   private static final String LIBRARY = "(rocksdbjni|native|sqlite-jdbc|slf4j-api)-[0-9].*\\.jar";

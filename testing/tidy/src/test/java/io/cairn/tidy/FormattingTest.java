@@ -27,7 +27,7 @@ final class FormattingTest {
 
     List<String> complaints = Boolean.getBoolean("tidy.fix") ? fix(tree) : complaints(tree);
 
-    assertThat(complaints).as("files to format, or run with -Dtidy.fix=true").isEmpty();
+    assertThat(complaints).as("files to format, with ./build format --all").isEmpty();
   }
 
   @Test

@@ -42,10 +42,14 @@ final class SourceTree {
 
   /** The directories of the modules with code that the POMs list, except for the examples. */
   List<Path> modules() {
-    return modulesOf(root)
+    return modulesAndExamples().stream()
         .filter(module -> !module.startsWith(root.resolve("examples")))
-        .sorted()
         .toList();
+  }
+
+  /** The directories of all modules with code that the POMs list. */
+  List<Path> modulesAndExamples() {
+    return modulesOf(root).sorted().toList();
   }
 
   private static Stream<Path> modulesOf(Path directory) {

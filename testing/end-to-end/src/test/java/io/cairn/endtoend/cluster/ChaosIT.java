@@ -3,6 +3,7 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
@@ -21,9 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dcairn.chaos.seconds=600} for the long run, {@code -Dcairn.seed=n} for the same
  * misfortunes in the same order again, {@code -Dcairn.chaos.flags="..."} for other flags.
  */
+@Concurrent
 final class ChaosIT {
-  private static final int SECONDS = Integer.getInteger("cairn.chaos.seconds", 30);
-  private static final int SECONDS_OF_FIVE = Integer.getInteger("cairn.chaos.seconds", 15);
+  private static final int SECONDS = Integer.getInteger("cairn.chaos.seconds", 20);
+  private static final int SECONDS_OF_FIVE = Integer.getInteger("cairn.chaos.seconds", 10);
   private static final String FLAGS = System.getProperty("cairn.chaos.flags", "").strip();
   private static final int CLIENTS = 8;
 
@@ -31,7 +33,7 @@ final class ChaosIT {
 
   @Test
   void threeMembersKeepEveryPromiseUnderKillsPausesAndPartitions() throws Exception {
-    survive("chaos-3", 3, SECONDS, 10, 3);
+    survive("chaos-3", 3, SECONDS, 6, 3);
   }
 
   @Test

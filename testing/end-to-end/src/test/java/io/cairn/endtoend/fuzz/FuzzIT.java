@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.Jazzer;
 import io.cairn.conformancetests.Seeds;
+import io.cairn.endtoend.Concurrent;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dcairn.fuzz.only=TEXT} selects the targets whose names contain the text. Logs and failing inputs
  * are kept in {@code target/fuzz}.
  */
+@Concurrent
 final class FuzzIT {
   private static final int SECONDS = Integer.getInteger("cairn.fuzz.seconds", 0);
   private static final Pattern PROGRESS =
@@ -73,10 +75,7 @@ final class FuzzIT {
             new Target("kernel", "kernel.restore.BackupFuzzTarget", 1_500, ""),
             new Target("server", "distribution.config.FlagFuzzTarget", 3_000, ""),
             new Target(
-                "server",
-                "distribution.config.ConfigFileFuzzTarget",
-                2_000,
-                "org.snakeyaml.**"))
+                "server", "distribution.config.ConfigFileFuzzTarget", 2_000, "org.snakeyaml.**"))
         .filter(target -> target.toString().contains(System.getProperty("cairn.fuzz.only", "")));
   }
 

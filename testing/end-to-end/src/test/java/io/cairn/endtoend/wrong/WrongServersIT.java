@@ -8,6 +8,7 @@ import io.cairn.conformancetests.protocol.ProtocolExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.report.RuleResult;
+import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.RootLogin;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.WrongServers.WrongServer;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The protocol kit notices every server that is wrong, and is content with the right one. */
+@Concurrent
 final class WrongServersIT {
   /** A wrong server keeps tests waiting for what never comes. */
   private static final Duration PATIENCE = Duration.ofSeconds(4);

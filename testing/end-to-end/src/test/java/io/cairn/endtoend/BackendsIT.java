@@ -26,7 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The server on each of its storage backends. */
-final class BackendsTest {
+@Concurrent
+final class BackendsIT {
   private static final List<String> BACKENDS = List.of("lmdb", "memory", "rocksdb", "sqlite");
 
   /** {@code -Dcairn.operations=1000000} makes the histories as long as one has patience. */

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged {@code cairnutl migrate}, on directories of real servers. */
-final class MigrateToolTest {
+@Concurrent
+final class MigrateToolIT {
   private static final int SIGTERM_EXIT = 128 + 15;
   private static final int REQUESTS = 900;
 

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+
+/**
+ * Lets an integration test run concurrently with two other classes that have this annotation.
+ *
+ * <p>The test must pass on a loaded machine: it asserts no duration and tolerates an unexpected
+ * leader election. All other integration tests run afterwards, one at a time.
+ */
+@Tag("concurrent")
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+public @interface Concurrent {}
