@@ -23,39 +23,11 @@
   <dependencies>
     <dependency>
       <groupId>io.cairn</groupId>
-      <artifactId>cairn-api-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-api-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-auth-rbac</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-backend-lmdb</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-backend-memory</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-backend-rocksdb</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-backend-sqlite</artifactId>
+      <artifactId>cairn-api-protos</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-cli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-consensus-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
@@ -67,15 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
-      <artifactId>cairn-network-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-tls</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

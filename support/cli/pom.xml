@@ -34,9 +34,11 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
+    <!-- Only the command cert needs it, and only distributions with TLS have that command. -->
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-tls</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

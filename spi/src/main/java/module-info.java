@@ -26,5 +26,6 @@ module io.cairn.spi {
   exports io.cairn.spi.tracing;
   exports io.cairn.spi.transport;
 
+  uses io.cairn.spi.plugin.Plugin;
   uses io.cairn.spi.storage.StorageBackend;
 }

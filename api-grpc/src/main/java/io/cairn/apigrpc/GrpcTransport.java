@@ -10,13 +10,16 @@ import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.spi.transport.EarlyTransport;
 import io.cairn.spi.transport.SecureTransport;
 import io.cairn.spi.transport.TransportOptions;
+import io.cairn.spi.transport.TransportPlugin;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -37,18 +40,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves a store to clients of etcd's gRPC API. */
 @Singleton
-public final class GrpcTransport implements SecureTransport, MetricSource {
+public final class GrpcTransport implements EarlyTransport, MetricSource {
 
   /** The name that selects this transport in the configuration. */
   public static final String NAME = "grpc";
 
-  private static final PluginDescriptor DESCRIPTOR =
+  static final PluginDescriptor DESCRIPTOR =
       new PluginDescriptor(
           NAME,
           PluginDescriptor.Kind.TRANSPORT,
           PluginDescriptor.SPI_VERSION,
           "etcd's v3 API over gRPC",
-          List.of(SecureTransport.TLS));
+          List.of(SecureTransport.TLS, TransportPlugin.CLIENT_URLS));
 
   private final EventLog log;
   private final GrpcSettings settings;
@@ -122,12 +125,7 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     return bound;
   }
 
-  /**
-   * The first half of a start: binds the addresses. Until {@link #serve}, the frontend responds to
-   * probes and scrapes, and other clients wait.
-   *
-   * @return the addresses bound, as for {@link #startSecured}
-   */
+  @Override
   public List<InetSocketAddress> listen(List<ListenAddress> addresses, TransportOptions options)
       throws IOException {
     if (running != null) {
@@ -166,7 +164,12 @@ public final class GrpcTransport implements SecureTransport, MetricSource {
     }
   }
 
-  /** The second half of a start: serves {@code store} on the addresses of {@link #listen}. */
+  @Override
+  public String errorText(StoreException refusal) {
+    return GatewayServices.textOf(refusal);
+  }
+
+  @Override
   public void serve(StoreService store) {
     Running started = running;
     if (started == null) {

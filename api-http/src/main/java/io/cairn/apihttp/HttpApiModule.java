@@ -4,16 +4,26 @@ package io.cairn.apihttp;
 import dagger.Binds;
 import dagger.BindsOptionalOf;
 import dagger.Module;
+import dagger.Provides;
+import dagger.multibindings.IntoSet;
 import io.cairn.apigrpc.HttpFrontend;
+import io.cairn.spi.plugin.Plugin;
 
 /** Serves HTTP alongside gRPC; to be listed together with the module of the gRPC transport. */
 @Module
 public interface HttpApiModule {
-  /** The gRPC transport passes it the requests that are not gRPC. */
+  /** Lists the plugin. */
+  @Provides
+  @IntoSet
+  static Plugin plugin() {
+    return new HttpPlugin();
+  }
+
+  /** Binds the frontend for components that run the transport without a server. */
   @Binds
   HttpFrontend bind(HttpApi api);
 
-  /** A distribution may provide its own settings. */
+  /** Such a component may provide its own settings. */
   @BindsOptionalOf
   HttpSettings settings();
 }

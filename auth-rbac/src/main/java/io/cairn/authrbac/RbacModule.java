@@ -1,47 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac;
 
-import dagger.Binds;
-import dagger.BindsOptionalOf;
 import dagger.Module;
 import dagger.Provides;
-import io.cairn.authrbac.login.LoginOptions;
-import io.cairn.authrbac.login.RbacAuthenticator;
-import io.cairn.authrbac.login.SecretSource;
-import io.cairn.authrbac.state.IssuedTokens;
-import io.cairn.authrbac.state.RbacAccess;
+import dagger.multibindings.IntoSet;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
-import io.cairn.spi.tls.TlsProvider;
-import jakarta.inject.Singleton;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
 
-/** Adds role-based access control to a distribution, which must provide {@link LoginOptions}. */
+/** Adds role-based access control to a distribution. */
 @Module
 public interface RbacModule {
-  /** Users, roles and permissions may take a sixth of the heap. */
+  /** Lists the plugin. */
   @Provides
-  @Singleton
-  static RbacAccess rbac(IssuedTokens tokens, LoginOptions options) {
-    return new RbacAccess(tokens, options.heapBytes() / 6);
+  @IntoSet
+  static Plugin plugin() {
+    return new RbacPlugin();
   }
 
-  /** Users, roles and permissions. */
-  @Binds
-  AccessControl access(RbacAccess access);
+  /** Lets the distribution's own modules inject the part. */
+  @Provides
+  static AccessControl access(PluginContext context) {
+    return context.get(AccessControl.class);
+  }
 
-  /** Identifies callers. */
-  @Binds
-  Authenticator authenticator(RbacAuthenticator authenticator);
-
-  /** Passes the tokens that commands issue from the state to the authenticator. */
-  @Binds
-  IssuedTokens issuedTokens(RbacAuthenticator authenticator);
-
-  /** Verifies the certificate of a token issuer. If no provider is bound, the JDK verifies it. */
-  @BindsOptionalOf
-  TlsProvider tls();
-
-  /** Bound only by simulations and tests; a server does not need it. */
-  @BindsOptionalOf
-  SecretSource secretSource();
+  /** Lets the distribution's own modules inject the part. */
+  @Provides
+  static Authenticator authenticator(PluginContext context) {
+    return context.get(Authenticator.class);
+  }
 }

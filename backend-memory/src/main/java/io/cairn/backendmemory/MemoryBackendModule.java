@@ -4,12 +4,19 @@ package io.cairn.backendmemory;
 import dagger.Binds;
 import dagger.Module;
 import dagger.multibindings.IntoMap;
+import dagger.multibindings.IntoSet;
 import dagger.multibindings.StringKey;
+import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.storage.StorageBackend;
 
 /** Offers the heap backend to a distribution. */
 @Module
 public interface MemoryBackendModule {
+  /** Lists the plugin. */
+  @Binds
+  @IntoSet
+  Plugin plugin(MemoryBackend backend);
+
   /** Binds the backend under its configuration name. */
   @Binds
   @IntoMap

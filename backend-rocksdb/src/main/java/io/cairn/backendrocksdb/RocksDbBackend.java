@@ -31,6 +31,11 @@ public final class RocksDbBackend implements StorageBackend {
   }
 
   @Override
+  public boolean isPreferred() {
+    return true;
+  }
+
+  @Override
   public StorageEngine open(StorageOptions options) {
     RocksDbLibrary.load(options.nativeDirectory());
     return RocksDbEngine.open(options);

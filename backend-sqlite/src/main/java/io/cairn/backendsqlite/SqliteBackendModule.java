@@ -4,12 +4,19 @@ package io.cairn.backendsqlite;
 import dagger.Binds;
 import dagger.Module;
 import dagger.multibindings.IntoMap;
+import dagger.multibindings.IntoSet;
 import dagger.multibindings.StringKey;
+import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.storage.StorageBackend;
 
 /** Offers the SQLite backend to a distribution. */
 @Module
 public interface SqliteBackendModule {
+  /** Lists the plugin. */
+  @Binds
+  @IntoSet
+  Plugin plugin(SqliteBackend backend);
+
   /** Binds the backend under its configuration name. */
   @Binds
   @IntoMap

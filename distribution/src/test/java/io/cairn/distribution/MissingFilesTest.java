@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -163,8 +162,7 @@ final class MissingFilesTest {
   /** Starts the member until it has recovered, which needs no other member, and stops it. */
   private String recover() throws Exception {
     ServerConfig config = Configuration.read(options, Map.of()).resolve();
-    Server server =
-        DaggerServerComponent.factory().create(config, Main.open(config.log())).server();
+    Server server = Server.of(config, Main.open(config.log()));
     CompletableFuture<String> found = new CompletableFuture<>();
     var _ = server.start(found, () -> found.complete(describe((Kernel) server.store())));
     server.stop();
@@ -265,13 +263,11 @@ final class MissingFilesTest {
     Path file = Files.write(scratch.resolve("backup.db"), backup.toByteArray());
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream terminal = new PrintStream(output, true, StandardCharsets.UTF_8);
+    ToolParts parts = new ToolParts(Assembler.of(Distribution.installed()).plugins(), Map.of());
     Cairnutl tool =
-        new Cairnutl(
-            (_, _) ->
-                Objects.requireNonNull(DaggerToolComponent.create().backends().get(backend)).get(),
-            new RestoredFounding(),
-            new Terminal(terminal, terminal));
-    Stream<String> command = Stream.of("snapshot", "restore", file.toString());
+        new Cairnutl(parts, new RestoredFounding(parts), new Terminal(terminal, terminal));
+    Stream<String> command =
+        Stream.of("snapshot", "restore", file.toString(), "--backend=" + backend);
     int status = tool.run(Stream.concat(command, origin.stream()).toList());
     assertThat(status).as(output.toString(StandardCharsets.UTF_8)).isZero();
   }

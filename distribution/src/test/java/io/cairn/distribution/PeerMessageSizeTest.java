@@ -4,9 +4,7 @@ package io.cairn.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.runtime.RaftSizes;
-import io.cairn.distribution.config.Configuration;
-import java.util.List;
-import java.util.Map;
+import io.cairn.networkgrpc.GrpcNetworkPlugin;
 import org.junit.jupiter.api.Test;
 
 final class PeerMessageSizeTest {
@@ -19,11 +17,7 @@ final class PeerMessageSizeTest {
    */
   @Test
   void anyEntryOfTheLogFitsWhateverThisMemberAcceptsFromClients() {
-    int acceptedByDefault =
-        EnvironmentModule.networkOptions(Configuration.read(List.of(), Map.of()).resolve())
-            .messageBytesMax();
-
-    assertThat(acceptedByDefault)
+    assertThat(GrpcNetworkPlugin.MESSAGE_BYTES_MIN)
         .isGreaterThan(RaftSizes.STANDARD.wal().payloadBytesMax() + OTHER_MESSAGES);
   }
 }

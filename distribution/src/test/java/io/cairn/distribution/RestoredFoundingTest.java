@@ -14,6 +14,7 @@ import io.cairn.spi.store.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +24,9 @@ final class RestoredFoundingTest {
   private static final String TWO = "http://127.0.0.2:2380";
   private static final String BOTH = "m2=" + TWO + ",m1=" + ONE;
 
-  private final RestoredFounding founding = new RestoredFounding();
+  private final RestoredFounding founding =
+      new RestoredFounding(
+          new ToolParts(Assembler.of(Distribution.installed()).plugins(), Map.of()));
 
   @Test
   void foundersAreThoseOfTheServer() throws ToolException {

@@ -1,51 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
-import static io.cairn.spi.environment.EventLog.field;
-
-import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.distribution.audit.AuditLog;
 import io.cairn.distribution.audit.AuditOptions;
 import io.cairn.distribution.audit.AuditedStore;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
+import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.plugins.Installed;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.RotatingFile;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
-import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsProvider;
-import io.cairn.spi.transport.SecureTransport;
-import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportOptions;
+import io.cairn.spi.transport.TransportPlugin;
 import jakarta.inject.Inject;
-import jakarta.inject.Provider;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/** Serves the store to clients. */
+/** Serves the store to clients, through every transport that has addresses. */
 final class ClientService {
   private final ServerConfig config;
   private final EventLog log;
   private final ThreadLanes lanes;
   private final TimeSource time;
   private final ServerMetrics metrics;
-  private final Map<String, Provider<Transport>> transports;
-  private final ServedAccess access;
+  private final MemberParts parts;
 
-  /** Null until {@link #listen}. */
-  private @Nullable Transport transport;
-
-  private int connectionsMax;
-  private List<InetSocketAddress> bound = List.of();
+  /** The first one serves the client URLs. The list is empty until {@link #listen}. */
+  private final List<Listener> listeners = new ArrayList<>();
 
   @Inject
   ClientService(
@@ -54,15 +48,13 @@ final class ClientService {
       ThreadLanes lanes,
       TimeSource time,
       ServerMetrics metrics,
-      Map<String, Provider<Transport>> transports,
-      ServedAccess access) {
+      MemberParts parts) {
     this.config = config;
     this.log = log;
     this.lanes = lanes;
     this.time = time;
     this.metrics = metrics;
-    this.transports = transports;
-    this.access = access;
+    this.parts = parts;
   }
 
   /**
@@ -88,67 +80,57 @@ final class ClientService {
   }
 
   /**
-   * Binds the client addresses, if the transport can serve probes and metrics without a store.
-   * Registers the listeners in {@code started}.
+   * Creates the transports, and binds the addresses of those that can serve probes and metrics
+   * without a store. Registers the listeners in {@code started}.
    */
   void listen(int connectionsMax, StartedParts started) throws StartException {
-    Provider<Transport> provider = transports.get(GrpcTransport.NAME);
-    if (provider == null) {
-      throw new IllegalStateException("this distribution has no transport 'grpc'");
-    }
-    this.connectionsMax = connectionsMax;
-    this.transport = provider.get();
-    metrics.add(transport);
-    if (transport instanceof GrpcTransport grpc) {
-      try {
-        bound = grpc.listen(config.listen().clientAddresses(), options());
-      } catch (IOException e) {
-        throw StartException.cannotListen("--listen-client-urls", e);
+    Map<Installed, List<ListenAddress>> others = new LinkedHashMap<>();
+    for (Installed each : parts.plugins().all(PluginDescriptor.Kind.TRANSPORT)) {
+      List<ListenAddress> addresses = ((TransportPlugin) each.plugin()).addresses(parts.settings());
+      if (!each.descriptor().offers(TransportPlugin.CLIENT_URLS)
+          && (!addresses.isEmpty() || BoundParts.isBound(each.plugin()))) {
+        others.put(each, addresses);
       }
-      started.add("client listeners", grpc::stop);
     }
+    // The other transports share a quarter of the file descriptors.
+    int share = others.isEmpty() ? 0 : Math.max(1, connectionsMax / 4 / others.size());
+    add(
+        parts.chosen(Choice.TRANSPORT),
+        "--listen-client-urls",
+        config.listen().clientAddresses(),
+        Math.max(1, connectionsMax - share * others.size()));
+    others.forEach(
+        (plugin, addresses) -> add(plugin, "the configuration of " + plugin, addresses, share));
+    for (Listener listener : listeners) {
+      listener.listen(started);
+    }
+  }
+
+  private void add(
+      Installed plugin, String origin, List<ListenAddress> addresses, int connectionsMax) {
+    TransportOptions options = config.listen().transport().withConnectionsMax(connectionsMax);
+    listeners.add(new Listener(plugin.name(), origin, parts.transport(plugin), addresses, options));
   }
 
   /**
    * Serves {@code store} after {@link #listen}, and registers the parts to stop in {@code started}.
    *
-   * @return the addresses bound
+   * @return the addresses bound for the client URLs
    */
   List<InetSocketAddress> serve(StoreService store, StartedParts started) throws StartException {
-    Transport transport = Objects.requireNonNull(this.transport);
     StoreService served = served(store, started);
-    if (transport instanceof GrpcTransport grpc) {
-      grpc.serve(served);
-    } else {
-      try {
-        bound = start(transport, served);
-      } catch (IOException e) {
-        throw StartException.cannotListen("--listen-client-urls", e);
-      }
+    for (Listener listener : listeners) {
+      listener.serve(served);
+      started.add("client connections", listener.transport()::stop);
     }
-    started.add("client connections", transport::stop);
     metrics.publish();
     started.add("metrics", metrics::close);
-    started.add(
-        "calls under way",
-        () -> transport.drain(MemberHome.requestTimeoutMillis(config.cluster())));
+    int timeoutMillis = MemberHome.requestTimeoutMillis(config.cluster());
+    listeners.forEach(
+        each -> started.add("calls in flight", () -> each.transport().drain(timeoutMillis)));
     log.info("ready to serve client requests");
-    for (int i = 0; i < bound.size(); i++) {
-      ListenAddress wanted = config.listen().clientAddresses().get(i);
-      log.info(
-          wanted.security() == Security.TLS
-              ? "serving client traffic securely"
-              : "serving client traffic insecurely; this is strongly discouraged!",
-          field("traffic", "grpc"),
-          field("address", shown(wanted, bound.get(i))));
-    }
-    return bound;
-  }
-
-  private static String shown(ListenAddress wanted, InetSocketAddress address) {
-    return wanted.socket().isPresent()
-        ? wanted.socket().get().toString()
-        : address.getAddress().getHostAddress() + ":" + address.getPort();
+    listeners.forEach(listener -> listener.logAddresses(log));
+    return listeners.getFirst().bound();
   }
 
   /** Wraps the store to record client calls, if an audit log is configured. */
@@ -166,28 +148,19 @@ final class ClientService {
     AuditLog records = new AuditLog(file, lanes.lane("audit"), log);
     started.add("audit log", records::close);
     metrics.add(records);
-    return new AuditedStore(store, audit, records, access.control(), access.authenticator(), time);
+    AccessPlugin.Parts access = parts.access();
+    return new AuditedStore(
+        store,
+        audit,
+        records,
+        access.control(),
+        access.authenticator(),
+        time,
+        listeners.getFirst().transport()::errorText);
   }
 
   private static OutputStream open(AuditOptions audit) throws IOException {
     return RotatingFile.open(
         audit.file(), new RotatingFile.Policy(audit.bytesMax(), 0, audit.filesMax(), false, false));
-  }
-
-  private TransportOptions options() {
-    return config.listen().transport().withConnectionsMax(connectionsMax);
-  }
-
-  private List<InetSocketAddress> start(Transport transport, StoreService store)
-      throws IOException {
-    TransportOptions options = options();
-    List<ListenAddress> addresses = config.listen().clientAddresses();
-    if (transport instanceof SecureTransport secure) {
-      return secure.startSecured(store, addresses, options);
-    }
-    if (addresses.stream().anyMatch(address -> address.security().offersTls())) {
-      throw new IOException("transport '" + transport.descriptor().name() + "' has no TLS");
-    }
-    return transport.start(store, addresses.stream().map(ListenAddress::address).toList(), options);
   }
 }

@@ -4,18 +4,16 @@ package io.cairn.distribution;
 import dagger.Module;
 import dagger.Provides;
 import dagger.multibindings.IntoSet;
-import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.DropIns;
+import io.cairn.spi.plugin.Plugin;
 
-/**
- * Lets operators add storage backends as jars. Without this module, the backends are fixed at build
- * time.
- */
+/** Lets operators add plugins as jars. Without this module, the plugins are fixed at build time. */
 @Module
 public interface DropInModule {
-  /** Loads drop-ins from the configured directory. */
+  /** Lists the plugin. */
   @Provides
   @IntoSet
-  static PluginLoader dropIns(ServerConfig config) {
-    return new PluginLoader(config.pluginsDir());
+  static Plugin dropIns() {
+    return new DropIns();
   }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
-import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.PluginException;
 import io.cairn.environment.FileFailure;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.KeyRange;
@@ -46,7 +46,8 @@ public final class EmbeddedServer implements AutoCloseable {
   }
 
   /**
-   * Starts the default distribution's server and returns when it is ready.
+   * Starts the {@linkplain Distribution#installed installed} distribution and returns when it is
+   * ready.
    *
    * @param options as on the command line of the server; without addresses, the server listens on
    *     free ports of 127.0.0.1
@@ -54,26 +55,42 @@ public final class EmbeddedServer implements AutoCloseable {
    * @throws io.cairn.distribution.config.ConfigException if the options are invalid
    */
   public static EmbeddedServer start(String... options) throws StartException {
-    return start(
-        (config, log) -> DaggerServerComponent.factory().create(config, log).server(), options);
+    return start(Distribution.installed(), options);
   }
 
-  /** Starts a server built from other modules; see {@link Main#run}. */
+  /** Starts a server with other plugins, such as {@code Distribution.installed().with(plugin)}. */
+  public static EmbeddedServer start(Distribution distribution, String... options)
+      throws StartException {
+    return start(Assembler.of(distribution), options);
+  }
+
+  /**
+   * Starts the server that a Dagger component provides; see {@link Main#run(List, Main.Assembly)}.
+   */
   public static EmbeddedServer start(Main.Assembly assembly, String... options)
+      throws StartException {
+    return start(Assembler.of(assembly), options);
+  }
+
+  private static EmbeddedServer start(Assembler assembler, String... options)
       throws StartException {
     NettyVersion.check();
     NameCache.disableUnlessChosen();
     List<String> all = Stream.concat(FREE_LOCAL_PORTS.stream(), Stream.of(options)).toList();
-    Configuration configuration = Configuration.read(all, Map.of());
-    ServerConfig config = configuration.resolve();
+    ServerConfig config;
+    try {
+      config = assembler.read(all, Map.of()).resolve();
+    } catch (PluginException e) {
+      throw new StartException(e.getMessage(), e);
+    }
     EventLog log;
     try {
       log = Main.open(config.log());
     } catch (IOException e) {
       throw new StartException("cannot open the log: " + FileFailure.describe(e), e);
     }
-    Main.logNotices(configuration, log);
-    Server server = assembly.server(config, log);
+    Main.logNotices(config.values(), log);
+    Server server = assembler.assembly().server(config, log);
     List<InetSocketAddress> bound = server.start(new CompletableFuture<>());
     if (bound.isEmpty()) {
       server.stop();

@@ -6,16 +6,16 @@ import dagger.BindsOptionalOf;
 import dagger.Module;
 import dagger.Provides;
 import dagger.multibindings.Multibinds;
-import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.Plugins;
 import io.cairn.distribution.tracing.OpenTelemetryTracer;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
-import io.cairn.networkgrpc.PeerNetworkOptions;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
+import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.environment.Disk;
@@ -27,39 +27,57 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
-import io.cairn.tls.TlsOptions;
+import io.cairn.spi.transport.Transport;
 import jakarta.inject.Singleton;
-import java.net.InetAddress;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The real clock, threads, files and log. */
 @Module
 public interface EnvironmentModule {
-  /** The space in a peer message in addition to the largest request. */
-  int MESSAGE_ROOM_BYTES = 4 << 20;
-
-  /**
-   * The minimum size limit for peer messages, regardless of this member's request limit. Peers may
-   * have another limit, for example during a rolling change, and the log and the store keep data
-   * written under an earlier limit. A log entry has at most 14 MiB.
-   */
-  int MESSAGE_BYTES_MIN = 18 << 20;
 
   /** Each lane runs on a thread. */
   @Binds
   Scheduler scheduler(ThreadLanes lanes);
 
-  /** The drop-in loaders; empty unless a module contributes one. */
+  /** The plugins that the component's modules list. */
   @Multibinds
-  Set<PluginLoader> dropIns();
+  Set<Plugin> plugins();
+
+  /** The plugins, if they were loaded before the component was created. */
+  @BindsOptionalOf
+  Plugins loaded();
+
+  /** The options and services for plugins. */
+  @Binds
+  PluginContext context(MemberParts parts);
+
+  /** Backends that modules bind without listing them as plugins. */
+  @Multibinds
+  Map<String, StorageBackend> backends();
+
+  /** Transports that modules bind without a plugin. */
+  @Multibinds
+  Map<String, Transport> transports();
+
+  /** A consensus engine that a module binds without a plugin. */
+  @BindsOptionalOf
+  Consensus consensus();
+
+  /** A TLS provider that a module binds without a plugin. */
+  @BindsOptionalOf
+  TlsProvider tls();
 
   /** Additional metrics of a distribution; empty unless a module contributes some. */
   @Multibinds
   Set<MetricSource> metricSources();
 
-  /** Optional access control. Without it, every client may do everything. */
+  /** Access control that a module binds without a plugin. */
   @BindsOptionalOf
   AccessControl access();
 
@@ -125,36 +143,6 @@ public interface EnvironmentModule {
   @Singleton
   static FileDisk fileDisk(ServerConfig config) {
     return config.syncs() ? new FileDisk(config.dataDir()) : FileDisk.withoutSync(config.dataDir());
-  }
-
-  @Provides
-  static PeerNetworkOptions networkOptions(ServerConfig config) {
-    List<String> advertised = config.cluster().origin().advertisedPeerUrls();
-    PeerNetworkOptions options =
-        PeerNetworkOptions.standard(
-                advertised,
-                // The largest entry or snapshot part, plus its envelope.
-                config.listen().transport().requestBytesMax() + MESSAGE_ROOM_BYTES,
-                config.cluster().electionMillis())
-            .withMessagesUpTo(MESSAGE_BYTES_MIN)
-            .withConnectionsMax(DescriptorPlan.ofThisProcess().peers());
-    InetAddress local =
-        config.cluster().dialsFromAdvertisedAddress() ? LocalAddress.of(advertised) : null;
-    return local == null ? options : options.withLocalAddress(local);
-  }
-
-  /** For distributions with {@link io.cairn.tls.TlsModule}. */
-  @Provides
-  static TlsOptions tlsOptions(ServerConfig config) {
-    return config.listen().tls();
-  }
-
-  /** For distributions with {@link io.cairn.authrbac.RbacModule}. */
-  @Provides
-  static LoginOptions loginOptions(ServerConfig config) {
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    long budget = config.memoryBytes();
-    return config.login().withHeapBytes(budget == 0 ? heapBytes : Math.min(heapBytes, budget / 2));
   }
 
   /** Available once the member's directory is open. */

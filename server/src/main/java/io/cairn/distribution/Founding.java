@@ -5,6 +5,7 @@ import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * @param inquiry asks other members
  * @param certificateName receives the name that the certificates of other members must match, if it
  *     is not the host of their URL
+ * @param tls secures the connections to a discovery registry
  * @param stopRequested cancels the wait for other members
  */
 record Founding(
@@ -25,6 +27,7 @@ record Founding(
     Origin origin,
     Bootstrap.Inquiry inquiry,
     Consumer<String> certificateName,
+    TlsProvider tls,
     CompletableFuture<?> stopRequested,
     EventLog log) {
 
@@ -41,7 +44,7 @@ record Founding(
           }
           case Discovery.Registry registry -> {
             try (RegistryDiscovery discovery =
-                new RegistryDiscovery(registry, stopRequested, log)) {
+                new RegistryDiscovery(registry, tls, stopRequested, log)) {
               yield discovery.find(name, origin);
             }
           }

@@ -1,30 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
-import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
-import io.cairn.apihttp.HttpApiModule;
-import io.cairn.apihttp.HttpSettings;
-import io.cairn.distribution.config.ServerConfig;
-import io.cairn.networkgrpc.PeerPages;
+import dagger.multibindings.IntoSet;
+import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginDescriptor;
 
-/** Serves HTTP alongside gRPC, as configured. */
-@Module(includes = HttpApiModule.class)
+/**
+ * The former name of {@code io.cairn.apihttp.HttpApiModule}, which new distributions list instead.
+ *
+ * <p>It is not annotated as deprecated, because a distribution whose compiler refuses warnings must
+ * still build.
+ */
+@Module
 public interface HttpModule {
-  /** Some endpoints are also served on the peer port. */
-  @Binds
-  PeerPages pages(MemberPages pages);
-
+  /** Finds the plugin on the class path. */
   @Provides
-  static HttpSettings settings(ServerConfig config) {
-    ServerConfig.Http http = config.http();
-    return new HttpSettings(
-        http.origins(),
-        http.hosts(),
-        http.gateway(),
-        http.console(),
-        http.addresses(),
-        http.healthAddresses());
+  @IntoSet
+  static Plugin http() {
+    Plugins present = Plugins.of(Plugins.find(HttpModule.class.getClassLoader()));
+    return present.all(PluginDescriptor.Kind.EXTENSION).stream()
+        .filter(each -> each.name().equals("http"))
+        .findFirst()
+        .orElseThrow(() -> new PluginException("HttpModule needs io.cairn:cairn-api-http"))
+        .plugin();
   }
 }

@@ -14,7 +14,7 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.state.Tables;
-import io.cairn.networkgrpc.GrpcPeerNetwork;
+import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Probe;
@@ -26,7 +26,6 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.tracing.RequestTracer;
 import jakarta.inject.Inject;
-import jakarta.inject.Provider;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -43,9 +42,7 @@ final class KernelOpening {
   private final TimeSource time;
   private final Rng rng;
   private final ServerMetrics metrics;
-  private final GrpcPeerNetwork network;
-  private final Provider<Consensus> consensus;
-  private final ServedAccess access;
+  private final MemberParts parts;
   private final RequestTracer tracer;
   private final ClientMemory clients;
 
@@ -59,9 +56,7 @@ final class KernelOpening {
       TimeSource time,
       Rng rng,
       ServerMetrics metrics,
-      GrpcPeerNetwork network,
-      Provider<Consensus> consensus,
-      ServedAccess access,
+      MemberParts parts,
       RequestTracer tracer,
       ClientMemory clients) {
     this.config = config;
@@ -72,9 +67,7 @@ final class KernelOpening {
     this.time = time;
     this.rng = rng;
     this.metrics = metrics;
-    this.network = network;
-    this.consensus = consensus;
-    this.access = access;
+    this.parts = parts;
     this.tracer = tracer;
     this.clients = clients;
   }
@@ -84,7 +77,8 @@ final class KernelOpening {
     disk.createDirectories(NATIVES);
     Path natives = disk.resolve(NATIVES);
     long begun = time.nanos();
-    Consensus replication = consensus.get();
+    Consensus replication = parts.consensus();
+    AccessPlugin.Parts access = parts.access();
     EngineFolders engines =
         new EngineFolders(
             disk,
@@ -110,7 +104,12 @@ final class KernelOpening {
           Kernel.open(
               kernelOptions(plan),
               new Kernel.Parts(
-                  engine, engines, replication, network, access.control(), access.authenticator()),
+                  engine,
+                  engines,
+                  replication,
+                  parts.network(),
+                  access.control(),
+                  access.authenticator()),
               new Kernel.Environment(
                   lanes,
                   time,
@@ -131,8 +130,6 @@ final class KernelOpening {
     clients.setCapacity(plan.clientBytes());
     kernel.shareHeapWith(clients);
     metrics.add(kernel);
-    metrics.add(replication);
-    metrics.add(network);
     log.info(
         "kvstore restored",
         field("current-rev", kernel.published().state().revision()),

@@ -6,8 +6,8 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.Help;
-import io.cairn.distribution.config.Secrets;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.PluginException;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.RotatingFile;
@@ -42,35 +42,47 @@ public final class Main {
     Server server(ServerConfig config, EventLog log);
   }
 
-  /** Runs the default distribution's server until a signal stops it. */
+  /** Runs the {@linkplain Distribution#installed installed} distribution until it is stopped. */
   public static void main(String[] arguments) {
-    run(
-        List.of(arguments),
-        (config, log) -> DaggerServerComponent.factory().create(config, log).server());
+    run(List.of(arguments), Distribution.installed());
   }
 
   /** Runs a server until a signal stops it. Exits if the server cannot run. */
+  public static void run(List<String> arguments, Distribution distribution) {
+    run(arguments, Assembler.of(distribution));
+  }
+
+  /**
+   * Runs the server that a Dagger component provides. Prefer {@link #run(List, Distribution)}: here
+   * only plugins that are listed in {@code META-INF/services} on the class path can have options.
+   */
   public static void run(List<String> arguments, Assembly assembly) {
+    run(arguments, Assembler.of(assembly));
+  }
+
+  private static void run(List<String> arguments, Assembler assembler) {
     NameCache.disable();
     JsseSettings.apply();
-    int exitCode = exitCode(arguments, assembly);
+    int exitCode = exitCode(arguments, assembler);
     if (exitCode != 0) {
       Runtime.getRuntime().halt(exitCode);
     }
   }
 
-  private static int exitCode(List<String> arguments, Assembly assembly) {
-    if (arguments.contains("-h") || arguments.contains("-help") || arguments.contains("--help")) {
-      write(FileDescriptor.out, Help.complete());
-      return 0;
-    }
+  private static int exitCode(List<String> arguments, Assembler assembler) {
     EventLog log = new JsonEventLog(List.of(stderr()), Level.INFO, JsonEventLog.Form.JSON);
     Configuration configuration;
     ServerConfig config;
     try {
-      configuration = Configuration.read(arguments, System.getenv());
+      if (arguments.contains("-h") || arguments.contains("-help") || arguments.contains("--help")) {
+        write(
+            FileDescriptor.out,
+            Configuration.help(arguments, System.getenv(), assembler.plugins()));
+        return 0;
+      }
+      configuration = assembler.read(arguments, System.getenv());
       if (configuration.asksForVersion()) {
-        write(FileDescriptor.out, Help.VERSION);
+        write(FileDescriptor.out, Help.version(configuration.plugins()));
         return 0;
       }
       config = configuration.resolve();
@@ -82,13 +94,16 @@ public final class Main {
         log.warn("failed to verify flags", field("error", e.getMessage()));
       }
       return e.exitCode();
+    } catch (PluginException e) {
+      log.log(Level.FATAL, "failed to start", field("error", e.getMessage()));
+      return 1;
     } catch (IOException e) {
       log.error("cannot open the log", field("error", FileFailure.describe(e)));
       return 1;
     }
     logNotices(configuration, log);
-    log.info("Running: ", field("args", Secrets.withoutSecrets(arguments)));
-    return serve(config, log, assembly);
+    log.info("Running: ", field("args", configuration.withoutSecrets(arguments)));
+    return serve(config, log, assembler.assembly());
   }
 
   /** Logs the options that are ignored or adjusted. */
@@ -106,7 +121,7 @@ public final class Main {
     try {
       StopSignal signal = StopSignal.install(log);
       CollectorAffinity.pinIfWanted(log);
-      boolean acceptsTls = config.acceptsTls();
+      boolean acceptsTls = config.values().acceptsTls();
       String training = System.getProperty(TRAINING);
       if (training != null) {
         train(Path.of(training), config, one -> assembly.server(one, log));

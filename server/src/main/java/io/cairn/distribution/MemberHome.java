@@ -42,7 +42,6 @@ final class MemberHome implements AutoCloseable {
   private final FileDisk disk;
   private final Rng rng;
   private final EventLog log;
-  private final StoppedMember stoppedMember;
   private @Nullable DirectoryLock lock;
   private @Nullable MemberIdentity identity;
 
@@ -53,13 +52,7 @@ final class MemberHome implements AutoCloseable {
   private List<ConfigurationChange> firstEntries = List.of();
 
   @Inject
-  MemberHome(
-      ServerConfig config,
-      FileDisk disk,
-      Rng rng,
-      EventLog log,
-      Optional<StoppedMember> stoppedMember) {
-    this.stoppedMember = stoppedMember.orElse(_ -> true);
+  MemberHome(ServerConfig config, FileDisk disk, Rng rng, EventLog log) {
     this.config = config;
     this.disk = disk;
     this.rng = rng;
@@ -70,10 +63,12 @@ final class MemberHome implements AutoCloseable {
    * Opens the directory, creating it if necessary.
    *
    * @param founding determines the member's ids if there is none
+   * @param backend the name of the storage backend
    * @param durable whether the storage backend keeps its data across restarts
    * @throws StartException naming the directory and what is wrong with it
    */
-  void open(Founding founding, boolean durable) throws StartException {
+  void open(Founding founding, String backend, boolean durable, StoppedMember stoppedMember)
+      throws StartException {
     String shown = config.dataDir().toString();
     try {
       disk.createDirectories("");
@@ -84,7 +79,7 @@ final class MemberHome implements AutoCloseable {
       disk.createDirectories(MemberDirectory.MEMBER);
       lock = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
       Optional<MemberIdentity> found = directory.read();
-      if (found.isPresent() && beginsAnew(found.get(), durable)) {
+      if (found.isPresent() && beginsAnew(found.get(), backend, durable, stoppedMember)) {
         if (found.get().boot() > 0) {
           directory.markUnstarted(found.get());
         }
@@ -98,7 +93,7 @@ final class MemberHome implements AutoCloseable {
         if (!stoppedMember.hasLog(disk)) {
           throw logDirectory.lost(config.walDir());
         }
-        identity = directory.boot(found.get(), config.backend());
+        identity = directory.boot(found.get(), backend);
         bootstrap = founding.known(disk);
       } else {
         log.info("Initialize and start etcd server", field("data-dir", shown));
@@ -106,8 +101,7 @@ final class MemberHome implements AutoCloseable {
         Bootstrap.Outcome outcome = bootstrap.decide();
         joinedMembers = outcome.joinedMembers();
         unstarted =
-            directory.createUnstarted(
-                config.backend(), outcome.clusterId(), outcome.memberId(), rng.next());
+            directory.createUnstarted(backend, outcome.clusterId(), outcome.memberId(), rng.next());
         identity = unstarted.nextBoot();
       }
       logDirectory.prepare(config.walDir());
@@ -143,7 +137,7 @@ final class MemberHome implements AutoCloseable {
       return;
     }
     try {
-      var _ = directory().boot(created, config.backend());
+      var _ = directory().boot(created, created.backend());
     } catch (IOException e) {
       throw unusable(e);
     }
@@ -151,17 +145,19 @@ final class MemberHome implements AutoCloseable {
   }
 
   /** Whether nothing depends on the directory's contents, so that they can be removed. */
-  private boolean beginsAnew(MemberIdentity found, boolean durable) throws IOException {
+  private boolean beginsAnew(
+      MemberIdentity found, String backend, boolean durable, StoppedMember stoppedMember)
+      throws IOException {
     if (found.boot() == 0) {
       log.warn(
           "the first start of this member has failed; it begins anew, with the present options",
           field("data-dir", config.dataDir().toString()));
       return true;
     }
-    if (!durable && isForgotten(found)) {
+    if (!durable && isForgotten(found, backend, stoppedMember)) {
       log.warn(
           "the storage backend has kept nothing of the last start; the member begins anew",
-          field("backend", config.backend()),
+          field("backend", backend),
           field("data-dir", config.dataDir().toString()));
       return true;
     }
@@ -173,12 +169,11 @@ final class MemberHome implements AutoCloseable {
    * only a part of the state, or nothing after log compaction. The log of a member of a cluster is
    * kept, because it holds votes and acknowledged entries.
    */
-  private boolean isForgotten(MemberIdentity found) throws IOException {
+  private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
+      throws IOException {
     ServerConfig.Origin origin = config.cluster().origin();
     boolean foundsAlone = !origin.joins() && origin.initial().size() == 1;
-    return foundsAlone
-        && found.backend().equals(config.backend())
-        && !stoppedMember.hasMetOthers(disk);
+    return foundsAlone && found.backend().equals(backend) && !stoppedMember.hasMetOthers(disk);
   }
 
   /** The members that this one learned of when it joined; only at its first start. */

@@ -2,8 +2,7 @@
 package io.cairn.distribution;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
-import io.cairn.distribution.config.ServerConfig.RegistrySecurity;
-import io.cairn.tls.ClientContexts;
+import io.cairn.spi.tls.TlsProvider;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -25,6 +24,7 @@ final class RegistryChannels implements AutoCloseable {
   private static final String HTTP = "http://";
 
   private final Discovery.Registry registry;
+  private final TlsProvider provider;
   private final List<Endpoint> endpoints;
 
   /** An endpoint, by the name that the operator gave it. */
@@ -35,7 +35,8 @@ final class RegistryChannels implements AutoCloseable {
    *
    * @throws IllegalStateException naming the file that TLS cannot use
    */
-  RegistryChannels(Discovery.Registry registry) {
+  RegistryChannels(Discovery.Registry registry, TlsProvider provider) {
+    this.provider = provider;
     this.registry = registry;
     this.endpoints =
         registry.endpoints().stream().map(name -> new Endpoint(name, open(name))).toList();
@@ -61,10 +62,9 @@ final class RegistryChannels implements AutoCloseable {
   }
 
   private SslContext tls() {
-    RegistrySecurity security = registry.security();
     try {
       return new JdkSslContext(
-          ClientContexts.read(security.certificate(), security.authorities(), security.trustsAll()),
+          provider.clientContext(registry.security().files()),
           /* isClient= */ true,
           /* ciphers= */ null,
           IdentityCipherSuiteFilter.INSTANCE,

@@ -17,6 +17,7 @@ import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.distribution.config.ServerConfig.RegistryUser;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.tls.TlsProvider;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
@@ -58,11 +59,15 @@ final class RegistryDiscovery implements AutoCloseable {
   }
 
   /** Creates a client that calls the registry until {@code stopRequested} completes. */
-  RegistryDiscovery(Discovery.Registry registry, CompletableFuture<?> stopRequested, EventLog log) {
+  RegistryDiscovery(
+      Discovery.Registry registry,
+      TlsProvider tls,
+      CompletableFuture<?> stopRequested,
+      EventLog log) {
     this.registry = registry;
     this.stopRequested = stopRequested;
     this.log = log;
-    this.channels = new RegistryChannels(registry);
+    this.channels = new RegistryChannels(registry, tls);
   }
 
   /**

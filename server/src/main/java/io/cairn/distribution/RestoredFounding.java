@@ -3,24 +3,24 @@ package io.cairn.distribution;
 
 import io.cairn.cli.ClusterFounding;
 import io.cairn.cli.ToolException;
-import io.cairn.consensusraft.runtime.RaftConsensus;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.Choice;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,17 +33,24 @@ final class RestoredFounding implements ClusterFounding {
   private static final int HEARTBEAT_MILLIS = 100;
   private static final int ELECTION_MILLIS = 1_000;
 
+  private final ToolParts parts;
+
+  RestoredFounding(ToolParts parts) {
+    this.parts = parts;
+  }
+
   @Override
   public Founders decide(Origin origin) throws ToolException {
     try {
       ServerConfig config =
-          Configuration.read(
+          parts
+              .configure(
                   List.of(
                       "--name=" + origin.name(),
                       "--initial-cluster=" + origin.cluster(),
                       "--initial-cluster-token=" + origin.token(),
                       "--initial-advertise-peer-urls=" + origin.advertisedPeerUrls()),
-                  Map.of())
+                  Optional.empty())
               .resolve();
       ServerConfig.Origin parsed = config.cluster().origin();
       // The other members have not started yet and cannot be asked.
@@ -97,23 +104,13 @@ final class RestoredFounding implements ClusterFounding {
             0,
             false,
             0);
+    Configuration settings = parts.configure(List.of(), Optional.empty());
     try {
-      RaftConsensus.begin(options, point, disk, new CallersLane(), log);
-    } catch (ConsensusException e) {
+      ConsensusPlugin engine =
+          (ConsensusPlugin) settings.plugins().choose(Choice.CONSENSUS, "").plugin();
+      engine.beginLog(PluginContext.of(settings, disk, log), options, point);
+    } catch (ConsensusException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
-    }
-  }
-
-  /** A lane that runs tasks on the calling thread, for a sequential tool. */
-  private record CallersLane() implements Lane {
-    @Override
-    public String name() {
-      return "caller";
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
     }
   }
 }

@@ -5,6 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
+import io.cairn.distribution.plugins.Choice;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.ProcessLimits;
 import io.cairn.environment.ThreadLanes;
@@ -12,11 +13,11 @@ import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.request.StoreFutures;
-import io.cairn.networkgrpc.GrpcPeerNetwork;
-import io.cairn.networkgrpc.PeerIdentity;
-import io.cairn.networkgrpc.PeerPages;
 import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.ApiVersion;
@@ -29,7 +30,6 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,17 +53,17 @@ public final class Server {
   private final MemberHome home;
   private final ThreadLanes lanes;
   private final StorageFailureExit exit;
-  private final Backends backends;
+  private final MemberParts parts;
   private final ServerMetrics metrics;
-  private final GrpcPeerNetwork network;
   private final KernelOpening opening;
   private final ClientService clients;
-  private final TlsProvider tls;
-  private final Optional<PeerPages> pages;
   private final RequestTracer tracer;
   private final StartedParts started;
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
   private @Nullable Kernel opened;
+
+  // Written by the start, read by the thread that handles signals.
+  private volatile TlsProvider tls = TlsProvider.NONE;
 
   @Inject
   Server(
@@ -72,29 +72,28 @@ public final class Server {
       MemberHome home,
       ThreadLanes lanes,
       StorageFailureExit exit,
-      Backends backends,
+      MemberParts parts,
       ServerMetrics metrics,
-      GrpcPeerNetwork network,
       KernelOpening opening,
       ClientService clients,
-      Optional<TlsProvider> tls,
-      Optional<PeerPages> pages,
       RequestTracer tracer,
       StartedParts started) {
-    this.pages = pages;
     this.config = config;
     this.log = log;
     this.home = home;
     this.lanes = lanes;
     this.exit = exit;
-    this.backends = backends;
+    this.parts = parts;
     this.metrics = metrics;
-    this.network = network;
     this.opening = opening;
     this.clients = clients;
     this.started = started;
-    this.tls = tls.orElse(TlsProvider.NONE);
     this.tracer = tracer;
+  }
+
+  /** Builds a server, without starting it, from the plugins of {@code config}. */
+  public static Server of(ServerConfig config, EventLog log) {
+    return DaggerServerComponent.factory().create(config, log, config.values().plugins()).server();
   }
 
   /**
@@ -167,12 +166,18 @@ public final class Server {
     DescriptorPlan descriptors = DescriptorPlan.ofThisProcess();
     descriptors.requireEnough();
     ProcessLimits.requireThreads(THREADS);
-    StorageBackend backend = backends.require(config.backend());
+    parts.logDropIns();
+    String backendName = parts.chosen(Choice.BACKEND).name();
+    ConsensusPlugin consensus = (ConsensusPlugin) parts.chosen(Choice.CONSENSUS).plugin();
     started.add("data directory", home::close);
     if (tracer instanceof AutoCloseable open) {
       started.add("traces", open::close);
     }
     started.add("lanes and engine", this::closeLanesAndKernel);
+    StorageBackend backend = parts.backend();
+    tls = parts.tls();
+    var _ = parts.access(); // A plugin that cannot start must fail before the directory is created.
+    MemberNetwork network = parts.network();
     started.add("peer network", network::stop);
     List<ListenAddress> peerAddresses = config.listen().peerAddresses();
     log.info(
@@ -194,12 +199,13 @@ public final class Server {
               config.cluster().origin(),
               network::ask,
               // As in etcd, the operator's own CA is trusted to sign only for members.
-              config.listen().tls().peers().authorities().isPresent()
-                  ? _ -> {}
-                  : network::expectCertificatesFor,
+              tls.hasPeerCas() ? _ -> {} : network::expectCertificatesFor,
+              tls,
               stopRequested,
               log),
-          backend.descriptor().offers(StorageBackend.DURABLE));
+          backendName,
+          backend.descriptor().offers(StorageBackend.DURABLE),
+          consensus.stoppedMember());
     } catch (StartException e) {
       if (stopRequested.isDone()) {
         return List.of(); // A stop was requested while waiting for peers.
@@ -243,9 +249,12 @@ public final class Server {
     CompletableFuture<Void> announced = kernel.start().toCompletableFuture();
     home.recordFirstStart();
     recovered.run();
-    network.start(
-        new PeerIdentity(self.clusterId(), self.memberId(), self.incarnation(), self.boot()));
-    pages.ifPresent(served -> served.open(kernel));
+    network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
+    for (Extension extension : parts.all(Extension.class)) {
+      extension.start(kernel);
+      started.add("extension", extension::stop);
+    }
+    parts.logRunning();
     log.info("now serving peer traffic");
     if (!awaitAnnounced(announced, stopRequested)) {
       return List.of();

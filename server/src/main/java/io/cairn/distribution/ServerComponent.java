@@ -3,29 +3,14 @@ package io.cairn.distribution;
 
 import dagger.BindsInstance;
 import dagger.Component;
-import io.cairn.apigrpc.GrpcTransportModule;
-import io.cairn.authrbac.RbacModule;
-import io.cairn.consensusraft.runtime.RaftConsensusModule;
 import io.cairn.distribution.config.ServerConfig;
-import io.cairn.networkgrpc.GrpcPeerNetworkModule;
+import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.tls.TlsModule;
 import jakarta.inject.Singleton;
 
-/** The modules of this distribution. */
+/** Wires one member from the plugins of its configuration. */
 @Singleton
-@Component(
-    modules = {
-      DropInModule.class,
-      EnvironmentModule.class,
-      GrpcPeerNetworkModule.class,
-      GrpcTransportModule.class,
-      HttpModule.class,
-      RaftConsensusModule.class,
-      RbacModule.class,
-      StorageModule.class,
-      TlsModule.class
-    })
+@Component(modules = EnvironmentModule.class)
 interface ServerComponent {
   /** The server, not started. */
   Server server();
@@ -34,6 +19,9 @@ interface ServerComponent {
   @Component.Factory
   interface Factory {
     /** Creates the component, which logs to {@code log}. */
-    ServerComponent create(@BindsInstance ServerConfig config, @BindsInstance EventLog log);
+    ServerComponent create(
+        @BindsInstance ServerConfig config,
+        @BindsInstance EventLog log,
+        @BindsInstance Plugins plugins);
   }
 }

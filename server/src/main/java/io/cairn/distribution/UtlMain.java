@@ -3,39 +3,43 @@ package io.cairn.distribution;
 
 import io.cairn.cli.Cairnutl;
 import io.cairn.cli.Terminal;
-import io.cairn.cli.ToolException;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.storage.StorageBackend;
 import jakarta.inject.Provider;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
-/**
- * The process of {@code cairnutl}: the tool with the storage backends and the consensus of a
- * distribution.
- */
+/** The process of {@code cairnutl}: the tool with the plugins of a distribution. */
 public final class UtlMain {
   private UtlMain() {}
 
-  /** Runs the default distribution's tool and exits. */
+  /** Runs the tool of the {@linkplain Distribution#installed installed} distribution and exits. */
   public static void main(String[] arguments) {
-    run(List.of(arguments), DaggerToolComponent.create().backends());
+    run(List.of(arguments), Distribution.installed());
   }
 
-  /** Runs the tool with {@code backends} and drop-ins, and exits. */
-  @SuppressWarnings("SystemOut") // This is a command-line tool.
+  /** Runs the tool of a distribution and exits. */
+  public static void run(List<String> arguments, Distribution distribution) {
+    run(arguments, new ToolParts(Assembler.of(distribution).plugins(), System.getenv()));
+  }
+
+  /** Runs the tool with {@code backends} and the other plugins on the class path, and exits. */
   public static void run(List<String> arguments, Map<String, Provider<StorageBackend>> backends) {
-    Cairnutl tool =
-        new Cairnutl(
-            (name, plugins) -> {
-              try {
-                return new Backends(backends, Set.of(new PluginLoader(plugins))).require(name);
-              } catch (StartException e) {
-                throw new ToolException(e.getMessage(), e);
-              }
-            },
-            new RestoredFounding(),
-            new Terminal(System.out, System.err));
-    System.exit(tool.run(arguments));
+    List<Plugin> others =
+        Plugins.find(UtlMain.class.getClassLoader()).stream()
+            .filter(plugin -> !(plugin instanceof StorageBackend))
+            .toList();
+    run(
+        arguments,
+        new ToolParts(
+            BoundParts.withBackends(Plugins.of(others), backends)::withDropIns, System.getenv()));
+  }
+
+  @SuppressWarnings("SystemOut") // This is a command-line tool.
+  private static void run(List<String> arguments, ToolParts parts) {
+    System.exit(
+        new Cairnutl(parts, new RestoredFounding(parts), new Terminal(System.out, System.err))
+            .run(arguments));
   }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The server: the parts of the default distribution, and its start and stop.
+ * One member: its start, its stop and its embedding.
  *
- * <p>This package knows every part, but none of their internals. Start reading at {@link
- * io.cairn.distribution.Main}, then {@link io.cairn.distribution.Server}; the list of modules in
- * {@link io.cairn.distribution.ServerComponent} defines the content of the binary.
+ * <p>This package must not name a plugin. Start reading at {@link io.cairn.distribution.Main}, then
+ * {@link io.cairn.distribution.Server}. A {@link io.cairn.distribution.Distribution} lists the
+ * plugins.
  */
 @NullMarked
 package io.cairn.distribution;

@@ -11,8 +11,6 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.TlsOptions.Credentials;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,7 +24,6 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /** Provides TLS from the PEM files in the server's options, and reloads them when they change. */
-@Singleton
 public final class PemTlsProvider implements TlsProvider, MetricSource {
   private static final double SECONDS_PER_DAY = 86_400;
 
@@ -40,12 +37,16 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   private final Map<Role, ReloadingEngines> opened = new EnumMap<>(Role.class);
 
   /** A provider that has not read any file yet. */
-  @Inject
   public PemTlsProvider(TlsOptions options, Scheduler scheduler, EventLog log) {
     this.options = options;
     this.scheduler = scheduler;
     this.lane = new LazyLane(scheduler, "tls-files");
     this.log = log;
+  }
+
+  @Override
+  public boolean hasPeerCas() {
+    return options.peers().authorities().isPresent();
   }
 
   @Override
@@ -62,6 +63,16 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     ReloadingEngines engines = ReloadingEngines.open(factory, scheduler, lane.get(), log);
     opened.put(role, engines);
     return engines;
+  }
+
+  @Override
+  public SSLContext clientContext(ClientFiles files) throws IOException {
+    return ClientContexts.read(
+        files
+            .certificate()
+            .map(file -> new TlsOptions.Credentials.Files(file, files.key().orElseThrow())),
+        files.caFile(),
+        files.skipsVerification());
   }
 
   @Override

@@ -1,21 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
-import dagger.Binds;
 import dagger.Module;
+import dagger.Provides;
 import dagger.multibindings.IntoSet;
-import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.tls.TlsProvider;
 
-/** Offers TLS from PEM files to a distribution, which provides {@link TlsOptions}. */
+/** Adds TLS from PEM files to a distribution. */
 @Module
 public interface TlsModule {
-  /** Binds the only provider. */
-  @Binds
-  TlsProvider bind(PemTlsProvider provider);
-
-  /** Reports the expiry of the provider's certificates. */
-  @Binds
+  /** Lists the plugin. */
+  @Provides
   @IntoSet
-  MetricSource metrics(PemTlsProvider provider);
+  static Plugin plugin() {
+    return new PemTlsPlugin();
+  }
+
+  /** Lets the distribution's own modules inject the part. */
+  @Provides
+  static TlsProvider provider(PluginContext context) {
+    return context.get(TlsProvider.class);
+  }
 }

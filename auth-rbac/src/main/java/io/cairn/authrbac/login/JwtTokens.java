@@ -6,6 +6,7 @@ import io.cairn.authrbac.login.TokenRefusal.Why;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
+import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
@@ -13,6 +14,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.security.Key;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -38,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 final class JwtTokens implements Tokens {
   private static final String USER = "username";
   private static final String REVISION = "revision";
+
+  /** The roles of a login plugin's account. etcd's tokens have no such claim. */
+  private static final String ROLES = "cairn-roles";
+
   private static final int IDENTITY_BYTES = 72;
 
   private final LoginOptions.TokenKind.Jwt options;
@@ -58,6 +64,15 @@ final class JwtTokens implements Tokens {
 
   @Override
   public Login issue(String user, AccessDirectory users) {
+    return issue(user, List.of(), users);
+  }
+
+  @Override
+  public Login issue(Account account, AccessDirectory users) {
+    return issue(account.user(), account.roles(), users);
+  }
+
+  private Login issue(String user, List<String> roles, AccessDirectory users) {
     Key key =
         options
             .key()
@@ -66,6 +81,9 @@ final class JwtTokens implements Tokens {
     JwtClaims claims = new JwtClaims();
     claims.setClaim(USER, user);
     claims.setClaim(REVISION, users.revision());
+    if (!roles.isEmpty()) {
+      claims.setStringListClaim(ROLES, roles);
+    }
     long untilMillis = time.wallMillis() + options.lifetimeNanos() / 1_000_000;
     claims.setExpirationTime(NumericDate.fromMilliseconds(untilMillis));
     JsonWebSignature signature = signature(key);
@@ -129,7 +147,11 @@ final class JwtTokens implements Tokens {
       if (user == null || !StandardCharsets.UTF_8.newEncoder().canEncode(user)) {
         throw new TokenRefusal(Why.USER, USER);
       }
-      identity = new Identity(user, revision.longValue());
+      identity =
+          new Identity(
+              user,
+              revision.longValue(),
+              claims.getStringListClaimValue(ROLES).stream().distinct().sorted().toList());
       fromMillis = millis(claims.getNotBefore(), 0);
       untilMillis = millis(claims.getExpirationTime(), Long.MAX_VALUE);
     } catch (JoseException | InvalidJwtException | MalformedClaimException | RuntimeException e) {
@@ -140,7 +162,11 @@ final class JwtTokens implements Tokens {
     if (now < fromMillis || now >= untilMillis) {
       throw new TokenRefusal(now < fromMillis ? Why.NOT_YET_VALID : Why.EXPIRED, identity.user());
     }
-    return new Entry<>(identity, IDENTITY_BYTES + 2 * identity.user().length(), untilMillis);
+    int bytes = IDENTITY_BYTES + 2 * identity.user().length();
+    for (String role : identity.roles()) {
+      bytes += IDENTITY_BYTES + 2 * role.length();
+    }
+    return new Entry<>(identity, bytes, untilMillis);
   }
 
   private static long millis(@Nullable NumericDate date, long absent) {

@@ -4,6 +4,7 @@ package io.cairn.authrbac.login;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
+import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
@@ -19,5 +20,10 @@ final class NoTokens implements Tokens {
   @Override
   public Login issue(String user, AccessDirectory users) {
     throw new StoreException(new Reason.AuthenticationFailed());
+  }
+
+  @Override
+  public Login issue(Account account, AccessDirectory users) {
+    return issue(account.user(), users);
   }
 }

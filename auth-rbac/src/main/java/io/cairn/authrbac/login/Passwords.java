@@ -134,7 +134,8 @@ final class Passwords {
     return OpenBSDBCrypt.generate("2a", new byte[0], new byte[SALT_BYTES], cost);
   }
 
-  private synchronized String fingerprint(String... parts) {
+  /** A keyed hash of {@code parts}, from which a password cannot be recovered. */
+  synchronized String fingerprint(String... parts) {
     for (String part : parts) {
       byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
       fingerprints.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());

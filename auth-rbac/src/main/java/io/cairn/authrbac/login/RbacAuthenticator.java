@@ -34,6 +34,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   private final SimpleTokens simple;
   private final Passwords passwords;
   private final @Nullable IssuerTokens issued;
+  private final @Nullable PluginLogins plugins;
   private final RefusalLog refusals;
 
   @Inject
@@ -41,6 +42,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
       LoginOptions options,
       SimpleTokens simple,
       Passwords passwords,
+      Optional<PluginLogins> plugins,
       Optional<TlsProvider> tls,
       Scheduler scheduler,
       TimeSource time,
@@ -52,6 +54,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
           case LoginOptions.TokenKind.Jwt jwt ->
               new JwtTokens(jwt, LoginMemory.of(options).tokens(), scheduler, time);
         };
+    this.plugins = plugins.filter(logins -> !logins.isEmpty()).orElse(null);
     this.simple = simple;
     this.passwords = passwords;
     this.issued =
@@ -94,9 +97,22 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   @Override
   public CompletionStage<Login> login(
       Caller caller, AuthRequest.Authenticate request, AccessDirectory users) {
-    return passwords
-        .check(caller, request.name(), users.findUser(request.name()), request.password())
-        .thenApply(_ -> tokens.issue(request.name(), users));
+    String name = request.name();
+    UserRecord user = users.findUser(name);
+    if (user != null || plugins == null) {
+      return passwords
+          .check(caller, name, user, request.password())
+          .thenApply(_ -> tokens.issue(name, users));
+    }
+    return plugins
+        .check(caller, name, request.password(), passwords.fingerprint(name, request.password()))
+        .thenApply(account -> {
+          // A plugin must not obtain the roles of a stored user.
+          if (users.findUser(account.user()) != null) {
+            throw new StoreException(new Reason.AuthenticationFailed());
+          }
+          return tokens.issue(account, users);
+        });
   }
 
   @Override

@@ -2,10 +2,12 @@
 package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.login.TokenRefusal.Why;
+import io.cairn.authrbac.state.AccountLogin;
 import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
+import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -49,12 +51,16 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   /** The memory of a token, its letters, and its key and node in the map. */
   private static final int TOKEN_BYTES = 136;
 
+  private static final int ROLE_BYTES = 48;
+
   private static final class Token {
     // The first 128 bits of the SHA-256 of the fingerprint.
     private final long high;
     private final long low;
     private final String user;
     private final Bytes password;
+    // The roles of a login plugin's account; null for a stored user.
+    private final @Nullable List<String> roles;
     // Written by any thread that uses the token. It does not matter which concurrent write wins.
     private volatile long usedNanos;
     // Set by any thread, always to the same letters. Caching them saves a hash per request.
@@ -65,12 +71,17 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
       this.low = digest.getLong();
       this.user = user.name();
       this.password = user.password();
+      this.roles = user.noPassword() ? user.roles() : null;
       this.usedNanos = nowNanos;
     }
 
     /** The name is charged, because the token keeps it in memory after the user is deleted. */
     private long bytes() {
-      return (long) TOKEN_BYTES + user.length();
+      return (long) TOKEN_BYTES
+          + user.length()
+          + (roles == null
+              ? 0
+              : roles.stream().mapToLong(role -> ROLE_BYTES + 2L * role.length()).sum());
     }
   }
 
@@ -109,13 +120,24 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
 
   @Override
   public Login issue(String user, AccessDirectory users) {
+    String secret = newSecret();
+    return new Login.Command(secret + ".", new AuthRequest.Authenticate(user, fingerprint(secret)));
+  }
+
+  @Override
+  public Login issue(Account account, AccessDirectory users) {
+    String secret = newSecret();
+    return new Login.Command(
+        secret + ".", new AccountLogin(fingerprint(secret), account).command());
+  }
+
+  private String newSecret() {
     StringBuilder secret = new StringBuilder(LETTERS);
     for (int i = 0; i < LETTERS; i++) {
       int letter = random.nextInt(52);
       secret.append((char) (letter < 26 ? 'a' + letter : 'A' + letter - 26));
     }
-    return new Login.Command(
-        secret + ".", new AuthRequest.Authenticate(user, fingerprint(secret.toString())));
+    return secret.toString();
   }
 
   @Override
@@ -185,7 +207,12 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
       return new TokenRefusal(Why.EXPIRED, token.user).asFuture();
     }
     UserRecord user = users.findUser(token.user);
-    if (user == null || !user.password().equals(token.password)) {
+    if (token.roles != null && user == null) {
+      // Use does not extend the token, so that an account that the plugin has lost ends too.
+      return CompletableFuture.completedFuture(
+          new Identity(token.user, users.revision(), token.roles));
+    }
+    if (user == null || token.roles != null || !user.password().equals(token.password)) {
       return new TokenRefusal(Why.REVOKED, token.user).asFuture();
     }
     token.usedNanos = now;

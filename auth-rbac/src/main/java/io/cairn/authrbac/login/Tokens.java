@@ -4,6 +4,7 @@ package io.cairn.authrbac.login;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
+import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,9 @@ interface Tokens {
 
   /** Creates a token for a user that has logged in. */
   Login issue(String user, AccessDirectory users);
+
+  /** Creates a token for an account of a login plugin. */
+  Login issue(Account account, AccessDirectory users);
 
   /** The log index of the command that issued {@code token}; 0 if none did. */
   default long issuedAt(String token) {

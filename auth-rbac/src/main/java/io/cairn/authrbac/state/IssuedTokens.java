@@ -7,7 +7,10 @@ import io.cairn.spi.environment.ThreadSafe;
 /** Notified, on the apply lane, of the tokens that commands issue. Never affects the state. */
 @ThreadSafe
 public interface IssuedTokens {
-  /** The entry {@code index} has issued a token to {@code user}. */
+  /**
+   * The entry {@code index} has issued a token to {@code user}. A user without a password stands
+   * for an account of a login plugin.
+   */
   void issued(String fingerprint, long index, UserRecord user);
 
   /** Invalidates all tokens that were issued before. */

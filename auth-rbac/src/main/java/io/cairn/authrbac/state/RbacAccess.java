@@ -4,6 +4,7 @@ package io.cairn.authrbac.state;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessTable;
+import io.cairn.spi.auth.PasswordCheck;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.ThreadSafe;
@@ -180,11 +181,19 @@ public final class RbacAccess implements AccessControl {
 
   private AuthResult authenticate(long index, String name, String fingerprint) {
     refuseIf(!state.enabled(), new Reason.AuthNotEnabled());
+    AccountLogin login = AccountLogin.of(name, fingerprint);
     UserRecord user = state.findUser(name);
-    if (user == null || user.noPassword()) {
+    if (login != null) {
+      PasswordCheck.Account account = login.account();
+      tokens.issued(
+          login.fingerprint(),
+          index,
+          new UserRecord(account.user(), Bytes.EMPTY, account.roles(), true));
+    } else if (user != null && !user.noPassword()) {
+      tokens.issued(fingerprint, index, user);
+    } else {
       throw new StoreException(new Reason.AuthenticationFailed());
     }
-    tokens.issued(fingerprint, index, user);
     return new AuthResult.Token(NO_HEADER, Long.toString(index));
   }
 

@@ -3,6 +3,7 @@ package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.conformancetests.auth.AccessFixture;
+import io.cairn.spi.auth.PasswordCheck;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
@@ -45,13 +46,14 @@ public final class Surroundings implements Scheduler, TimeSource {
     return open(new LoginOptions(tokens, 300_000_000_000L, LoginOptions.COST_MIN));
   }
 
-  AccessFixture.Pair open(LoginOptions options) {
+  AccessFixture.Pair open(LoginOptions options, PasswordCheck... checks) {
     SimpleTokens simple = new SimpleTokens(options, this);
     RbacAuthenticator authenticator =
         new RbacAuthenticator(
             options,
             simple,
             new Passwords(options, this, this, Optional.empty()),
+            Optional.of(new PluginLogins(List.of(checks), options, this, this, log)),
             Optional.empty(),
             this,
             this,

@@ -1,22 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
-import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
+import dagger.multibindings.IntoSet;
 import io.cairn.spi.consensus.Consensus;
-import io.cairn.spi.consensus.StoppedMember;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
 
-/** Offers consensus by Raft to a distribution. */
+/** Adds consensus by Raft to a distribution. */
 @Module
 public interface RaftConsensusModule {
-  /** The only consensus engine. */
-  @Binds
-  Consensus bind(RaftConsensus consensus);
-
-  /** Reads Raft's files. */
+  /** Lists the plugin. */
   @Provides
-  static StoppedMember stoppedMember() {
-    return new StoppedRaftMember();
+  @IntoSet
+  static Plugin plugin() {
+    return new RaftPlugin();
+  }
+
+  /** Lets the distribution's own modules inject the part. */
+  @Provides
+  static Consensus consensus(PluginContext context) {
+    return context.get(Consensus.class);
   }
 }

@@ -4,6 +4,7 @@ package io.cairn.distribution.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.apigrpc.GatewayServices;
 import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.distribution.audit.Recorder.What;
@@ -47,7 +48,8 @@ final class AuditFloodTest {
           (caller, view) ->
               CompletableFuture.completedFuture(
                   new Identity(String.valueOf(caller.token()), view.revision())),
-          new SystemTime());
+          new SystemTime(),
+          GatewayServices::textOf);
   private final AuditedUsers users = new AuditedUsers((_, _) -> succeeded(), recorder);
 
   @Test

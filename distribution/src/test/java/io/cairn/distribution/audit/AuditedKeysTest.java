@@ -4,6 +4,7 @@ package io.cairn.distribution.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.apigrpc.GatewayServices;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
@@ -70,7 +71,8 @@ final class AuditedKeysTest {
             new AuditLog(file, lane, log),
             AccessControl.open(),
             (_, _) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),
-            time));
+            time,
+            GatewayServices::textOf));
   }
 
   private static PutRequest put(String key, boolean previous) {

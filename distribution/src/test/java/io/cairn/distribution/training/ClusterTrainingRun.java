@@ -2,10 +2,9 @@
 package io.cairn.distribution.training;
 
 import io.cairn.distribution.Server;
+import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.training.TrainingClient.Step;
-import io.cairn.spi.tls.ListenAddress;
-import io.cairn.spi.tls.ListenAddress.Security;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +12,6 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Runs a cluster of three members in this process, which covers the code of leaders and followers:
@@ -79,42 +78,29 @@ final class ClusterTrainingRun {
       String name,
       InetSocketAddress peerAddress,
       Map<String, List<String>> initial) {
-    ServerConfig.Listen listen = config.listen();
-    ServerConfig.Cluster cluster = config.cluster();
-    List<String> advertised = List.copyOf(initial.getOrDefault(name, List.of()));
-    return new ServerConfig(
-        name,
-        config.dataDir().resolve("training").resolve(name),
-        Optional.empty(),
-        config.backend(),
-        config.pluginsDir(),
-        config.memoryBytes(),
-        new ServerConfig.Listen(
-            listen.clientUrls(),
-            listen.clientAddresses().stream()
-                .map(each -> new ListenAddress(each.address(), Security.TLS))
-                .toList(),
-            listen.advertisedClientUrls(),
-            List.of(new ListenAddress(peerAddress, Security.TLS)),
-            listen.transport(),
-            tls.options()),
-        new ServerConfig.Cluster(
-            new ServerConfig.Origin(initial, false, "training", advertised),
-            cluster.heartbeatMillis(),
-            cluster.electionMillis(),
-            cluster.preVote(),
-            cluster.strictReconfiguration(),
-            cluster.learnersMax(),
-            cluster.forceNew(),
-            cluster.leaseCheckpoints(),
-            cluster.corruptionAlarms(),
-            cluster.dialsFromAdvertisedAddress(),
-            cluster.hastensFirstElection(),
-            cluster.comparesAtStart(),
-            cluster.comparisons()),
-        config.limits(),
-        config.log(),
-        config.syncs());
+    String peer = "https://127.0.0.1:" + peerAddress.getPort();
+    List<String> flags =
+        new ArrayList<>(
+            List.of(
+                "--name=" + name,
+                "--data-dir=" + config.dataDir().resolve("training").resolve(name),
+                "--listen-client-urls=https://127.0.0.1:0",
+                "--advertise-client-urls=https://127.0.0.1:0",
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--initial-cluster="
+                    + initial.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + each.getValue().getFirst())
+                        .collect(Collectors.joining(","))));
+    for (String side : List.of("--", "--peer-")) {
+      flags.addAll(
+          List.of(
+              side + "cert-file=" + tls.certificate(),
+              side + "key-file=" + tls.key(),
+              side + "trusted-ca-file=" + tls.authority(),
+              side + "client-cert-auth"));
+    }
+    return Configuration.read(flags, Map.of(), _ -> config.values().plugins()).resolve();
   }
 
   /** Members start side by side: none is ready before a second one is there. */

@@ -10,8 +10,10 @@ import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
+import java.util.function.Function;
 
 /**
  * A store that records who does what: every call that only administrators may make, every login,
@@ -33,8 +35,9 @@ public final class AuditedStore implements StoreService {
       AuditLog log,
       AccessControl access,
       Authenticator authenticator,
-      TimeSource time) {
-    Recorder recorder = new Recorder(log, access, authenticator, time);
+      TimeSource time,
+      Function<StoreException, String> errorText) {
+    Recorder recorder = new Recorder(log, access, authenticator, time, errorText);
     this.store = store;
     this.kv = new AuditedKeys(store.kv(), options, recorder);
     this.watch =

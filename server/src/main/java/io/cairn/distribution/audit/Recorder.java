@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.audit;
 
-import io.cairn.apigrpc.GatewayServices;
 import io.cairn.distribution.audit.AuditLog.Priority;
 import io.cairn.distribution.audit.AuditRecord.Detail;
 import io.cairn.spi.auth.Access;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +29,15 @@ final class Recorder {
   private final AccessControl access;
   private final Authenticator authenticator;
   private final TimeSource time;
+  private final Function<StoreException, String> errorText;
 
-  Recorder(AuditLog log, AccessControl access, Authenticator authenticator, TimeSource time) {
+  Recorder(
+      AuditLog log,
+      AccessControl access,
+      Authenticator authenticator,
+      TimeSource time,
+      Function<StoreException, String> errorText) {
+    this.errorText = errorText;
     this.log = log;
     this.access = access;
     this.authenticator = authenticator;
@@ -138,13 +145,13 @@ final class Recorder {
     return view.check(identity, new Access.Administer()) == null;
   }
 
-  private static String textOf(Throwable failure) {
+  private String textOf(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
     // Only the texts of refusals are known not to quote the request.
-    return cause instanceof StoreException ? GatewayServices.textOf(cause) : "internal error";
+    return cause instanceof StoreException refusal ? errorText.apply(refusal) : "internal error";
   }
 
   /**

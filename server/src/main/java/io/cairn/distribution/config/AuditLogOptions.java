@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import static io.cairn.distribution.config.Option.Kind.TEXT;
-import static io.cairn.distribution.config.Option.Kind.UNSIGNED;
-import static io.cairn.distribution.config.Option.Kind.WORDS;
-import static io.cairn.distribution.config.OptionSection.WORKS;
+import static io.cairn.spi.plugin.Option.Type.TEXT;
+import static io.cairn.spi.plugin.Option.Type.UNSIGNED;
+import static io.cairn.spi.plugin.Option.Type.WORDS;
 
 import io.cairn.distribution.audit.AuditOptions;
+import io.cairn.spi.plugin.Option;
 import io.cairn.spi.store.Bytes;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,21 +27,20 @@ final class AuditLogOptions {
     this.values = values;
   }
 
-  /** Adds the options to the authentication section. */
-  static OptionSection addTo(OptionSection section) {
-    return section
-        .add(FILE, TEXT, "", WORKS, "File for a line about each administrative call and login.")
-        .add(WRITES, WORDS, "", WORKS, "Prefixes of keys whose writes are recorded; '*' for all.")
-        .add(READS, WORDS, "", WORKS, "Prefixes of keys whose reads are recorded; '*' for all.")
-        .add("audit-log-max-size", UNSIGNED, "100", WORKS, "Megabytes before a new file begins.")
-        .add("audit-log-max-files", UNSIGNED, "10", WORKS, "Former files to keep; 0 for all.");
+  static OptionSection section() {
+    return new OptionSection("Audit log")
+        .add(FILE, TEXT, "", "File for a line about each administrative call and login.")
+        .add(WRITES, WORDS, "", "Prefixes of keys whose writes are recorded; '*' for all.")
+        .add(READS, WORDS, "", "Prefixes of keys whose reads are recorded; '*' for all.")
+        .add("audit-log-max-size", UNSIGNED, "100", "Megabytes before a new file begins.")
+        .add("audit-log-max-files", UNSIGNED, "10", "Former files to keep; 0 for all.");
   }
 
   /** Returns the typed options; empty if the audit log is disabled. */
   Optional<AuditOptions> resolve() {
     String file = values.text(FILE);
     if (file.isEmpty()) {
-      for (Option option : addTo(new OptionSection("")).options()) {
+      for (Option option : section().options()) {
         if (!option.name().equals(FILE) && values.isGiven(option.name())) {
           throw ConfigException.invalid("--" + option.name() + " has no effect without --" + FILE);
         }

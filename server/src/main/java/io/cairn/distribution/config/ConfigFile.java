@@ -4,6 +4,7 @@ package io.cairn.distribution.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.distribution.config.Configuration.Notice;
+import io.cairn.spi.plugin.Option;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,6 +69,7 @@ final class ConfigFile {
       Set.of("cors", "host-whitelist", "initial-cluster-state");
 
   private final Path path;
+  private final OptionTable table;
   private final List<Notice> notices;
   private final Mistakes mistakes = new Mistakes();
   private final Map<String, String> values = new LinkedHashMap<>();
@@ -77,7 +79,8 @@ final class ConfigFile {
 
   private record Synonym(String key, Option option, Object value) {}
 
-  private ConfigFile(Path path, List<Notice> notices) {
+  private ConfigFile(Path path, OptionTable table, List<Notice> notices) {
+    this.table = table;
     this.path = path;
     this.notices = notices;
   }
@@ -86,19 +89,37 @@ final class ConfigFile {
    * The options that the file sets.
    *
    * @param notices receives a warning for each key that has no effect
-   * @throws ConfigException if it cannot be read, or with all errors in it
+   * @throws ConfigException with all errors in the file
    */
-  static Map<String, String> read(Path path, List<Notice> notices) {
-    Object content = ConfigDocument.load(path, notices);
-    if (!(content instanceof Map<?, ?> entries)) {
-      throw ConfigException.invalid(
-          "the configuration file '" + path + "' does not hold names and values");
-    }
-    ConfigFile file = new ConfigFile(path, notices);
+  static Map<String, String> read(
+      Path path, Map<?, ?> entries, OptionTable table, List<Notice> notices) {
+    ConfigFile file = new ConfigFile(path, table, notices);
     entries.forEach((key, value) -> file.mistakes.check(() -> file.take(name(key), value)));
     file.synonyms.forEach(synonym -> file.mistakes.check(() -> file.take(synonym)));
     file.mistakes.throwIfAny();
     return file.values;
+  }
+
+  /**
+   * Reads the entries of a file.
+   *
+   * @throws ConfigException if it cannot be read
+   */
+  static Map<?, ?> load(Path path, List<Notice> notices) {
+    if (ConfigDocument.load(path, notices) instanceof Map<?, ?> entries) {
+      return entries;
+    }
+    throw ConfigException.invalid(
+        "the configuration file '" + path + "' does not hold names and values");
+  }
+
+  /** The value of a key, for use before all options are known; null if it is not given. */
+  static @Nullable String peek(Map<?, ?> entries, String key) {
+    return entries.entrySet().stream()
+        .filter(entry -> name(entry.getKey()).equals(key) && entry.getValue() != null)
+        .map(entry -> scalar(entry.getValue()))
+        .reduce((_, last) -> last)
+        .orElse(null);
   }
 
   private static String name(Object key) {
@@ -119,8 +140,10 @@ final class ConfigFile {
           (name, inner) -> mistakes.check(() -> takeIn(key, section, name(name), inner)));
       return;
     }
-    Option option = OptionTable.find(key);
-    if (option == null) {
+    Option option = table.find(key);
+    if (option == null && SecurityOptions.contains(key)) {
+      withoutTls(key, value);
+    } else if (option == null) {
       unknown(key);
     } else if (FLAGS_ONLY.contains(key)) {
       ignored(key, "key in the configuration file has no effect; only a flag can set it");
@@ -132,7 +155,7 @@ final class ConfigFile {
   private void takeIn(
       String section, Map<String, String> names, String key, @Nullable Object value) {
     String name = names.get(key);
-    Option option = name == null ? null : OptionTable.find(name);
+    Option option = name == null ? null : table.find(name);
     if (value == null || (section + "." + key).equals(ANY_CLIENT_ADDRESS)) {
       return;
     }
@@ -143,6 +166,10 @@ final class ConfigFile {
     }
     if (option != null) {
       put(option, value);
+      return;
+    }
+    if (name != null) {
+      withoutTls(section + "." + key, value);
       return;
     }
     if (SECURITY.containsKey(section)) {
@@ -164,10 +191,10 @@ final class ConfigFile {
    * The option that a key of a security section stands for, although etcd ignores it. Guides write
    * the names of flags there, and the retired {@code ca-file}.
    */
-  private static @Nullable Option intendedBy(String key, Map<String, String> names) {
+  private @Nullable Option intendedBy(String key, Map<String, String> names) {
     String flag = RETIRED.contains(key) ? key.replace("ca-file", "trusted-ca-file") : key;
     String name = names.getOrDefault(flag, flag);
-    return SecurityOptions.contains(name) ? OptionTable.find(name) : null;
+    return SecurityOptions.contains(name) ? table.find(name) : null;
   }
 
   /** The proper key wins, so that a file which has both means what it means to etcd. */
@@ -187,6 +214,13 @@ final class ConfigFile {
     }
   }
 
+  /** A file that asks for protection must not be accepted by a server that cannot provide it. */
+  private void withoutTls(String key, Object value) {
+    if (!Set.of("", "false").contains(scalar(value)) && !key.equals("self-signed-cert-validity")) {
+      throw wrong("'" + key + "' requires a TLS plugin, which this distribution does not have");
+    }
+  }
+
   private void unknown(String key) {
     if (RETIRED.contains(key)) {
       ignored(key, UNKNOWN + "; use 'trusted-ca-file' in a section on transport security");
@@ -194,7 +228,7 @@ final class ConfigFile {
     }
     List<String> known =
         Stream.of(
-                OptionTable.ALL.stream().map(Option::name),
+                table.all().stream().map(Option::name),
                 SECURITY.keySet().stream(),
                 SECTIONS.keySet().stream())
             .flatMap(names -> names)
@@ -233,7 +267,7 @@ final class ConfigFile {
   }
 
   private String text(Option option, Object value) {
-    return switch (option.kind()) {
+    return switch (option.type()) {
       case DURATION -> {
         if (value instanceof Number nanos) {
           yield scalar(nanos) + "ns";

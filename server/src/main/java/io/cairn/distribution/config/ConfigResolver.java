@@ -12,13 +12,11 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.transport.TransportOptions;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -51,18 +49,11 @@ final class ConfigResolver {
   private static final long PROGRESS_INTERVAL_NANOS_MAX = Integer.MAX_VALUE * NANOS_PER_MILLI;
 
   private final Configuration values;
-  private final TlsResolver tls;
   private final FeatureGates gates;
 
   ConfigResolver(Configuration values) {
     this.values = values;
     this.gates = new FeatureGates(values);
-    this.tls = new TlsResolver(values, dataDir(values));
-  }
-
-  private static Path dataDir(Configuration values) {
-    String folder = values.text("data-dir");
-    return Path.of(folder.isEmpty() ? values.text("name") + ".etcd" : folder);
   }
 
   /** Collects every error that {@link #resolve} would throw. */
@@ -70,10 +61,8 @@ final class ConfigResolver {
     mistakes.check(this::log);
     mistakes.check(gates::check);
     mistakes.check(this::name);
-    tls.check(mistakes);
     mistakes.check(this::clientUrls);
     mistakes.check(this::advertisedClientUrls);
-    mistakes.check(this::http);
     mistakes.check(this::peerAddresses);
     mistakes.check(this::advertisedPeerUrls);
     mistakes.check(this::checkTimes);
@@ -85,7 +74,6 @@ final class ConfigResolver {
     mistakes.check(this::memoryBytes);
     mistakes.check(this::indexBytes);
     mistakes.check(this::tracing);
-    mistakes.check(() -> new AuthOptions(values).resolve());
     mistakes.check(() -> new AuditLogOptions(values).resolve());
   }
 
@@ -100,21 +88,19 @@ final class ConfigResolver {
     String name = name();
     return new ServerConfig(
         name,
-        dataDir(values),
-        folder("wal-dir"),
+        values.dataDirectory(),
+        values.path("wal-dir"),
         values.text("backend"),
-        folder("plugins-dir"),
         memoryBytes(),
         listen(),
         cluster(name),
         limits(),
         log,
-        http(),
         !values.isTrue("unsafe-no-fsync"),
-        new AuthOptions(values).resolve(),
         tracing(),
         new AuditLogOptions(values).resolve(),
-        gates.all());
+        gates.all(),
+        values);
   }
 
   private Optional<ServerConfig.Tracing> tracing() {
@@ -129,7 +115,7 @@ final class ConfigResolver {
     long samples = values.number("distributed-tracing-sampling-rate");
     if (samples < 0 || samples > SAMPLES_MAX) {
       throw ConfigException.invalid(
-          "distributed tracing configurition is not valid: (tracing sampling rate must be %s)"
+          "distributed tracing configuration is not valid: (tracing sampling rate must be %s)"
               .formatted(samples < 0 ? "positive" : "less than 1000000"));
     }
     return Optional.of(
@@ -148,39 +134,18 @@ final class ConfigResolver {
     return name;
   }
 
-  private Optional<Path> folder(String option) {
-    String folder = values.text(option);
-    return folder.isEmpty() ? Optional.empty() : Optional.of(Path.of(folder));
-  }
-
   private Log log() {
     return new LogOptions(values).resolve();
-  }
-
-  private ServerConfig.Http http() {
-    return new ServerConfig.Http(
-        Set.copyOf(values.words("cors")),
-        Set.copyOf(values.words("host-whitelist")),
-        values.isTrue("enable-grpc-gateway"),
-        values.isTrue("enable-console"),
-        optionalAddresses("listen-client-http-urls"),
-        optionalAddresses("listen-metrics-urls"));
-  }
-
-  private List<ListenAddress> optionalAddresses(String option) {
-    String urls = values.text(option);
-    return urls.isEmpty() ? List.of() : tls.addresses(option, UrlList.parse(option, urls));
   }
 
   private Listen listen() {
     List<String> urls = clientUrls();
     return new Listen(
         urls,
-        tls.addresses("listen-client-urls", urls),
+        values.addresses("listen-client-urls"),
         advertisedClientUrls(),
         peerAddresses(),
-        transport(),
-        tls.resolve());
+        transport());
   }
 
   private List<String> clientUrls() {
@@ -190,7 +155,7 @@ final class ConfigResolver {
       throw ConfigException.invalid(
           "--advertise-client-urls is required when --listen-client-urls is set explicitly");
     }
-    var _ = tls.addresses("listen-client-urls", urls);
+    var _ = values.addresses("listen-client-urls");
     return urls;
   }
 
@@ -210,8 +175,7 @@ final class ConfigResolver {
   }
 
   private List<ListenAddress> peerAddresses() {
-    String option = "listen-peer-urls";
-    return tls.addresses(option, UrlList.parse(option, values.text(option)));
+    return values.addresses("listen-peer-urls");
   }
 
   private List<String> advertisedPeerUrls() {
@@ -333,7 +297,7 @@ final class ConfigResolver {
     if (!values.isGiven("initial-cluster")) {
       return Map.of(name, advertised);
     }
-    if (Files.isDirectory(dataDir(values).resolve(MemberDirectory.MEMBER))) {
+    if (Files.isDirectory(values.dataDirectory().resolve(MemberDirectory.MEMBER))) {
       return values.orIgnored("the member has a data directory", this::listedMembers, Map.of());
     }
     return listedMembers();

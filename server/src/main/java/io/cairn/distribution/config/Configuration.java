@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.distribution.config.Option.Kind;
-import io.cairn.distribution.config.Option.Support;
+import io.cairn.distribution.plugins.DropIns;
+import io.cairn.distribution.plugins.Installed;
+import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.GoDuration;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.tls.ListenAddress;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -18,12 +27,17 @@ import org.jspecify.annotations.Nullable;
  * Merges the command line, the environment and the configuration file by etcd's rules: a file
  * overrides everything else, and a flag conflicts with its variable.
  */
-public final class Configuration {
+public final class Configuration implements Settings {
+  private static final String FILE = "config-file";
+
+  private final OptionTable table;
   private final Map<String, String> given;
   private final List<Notice> notices;
   private final boolean fromFile;
 
-  private Configuration(Map<String, String> given, List<Notice> notices, boolean fromFile) {
+  private Configuration(
+      OptionTable table, Map<String, String> given, List<Notice> notices, boolean fromFile) {
+    this.table = table;
     this.given = given;
     this.notices = notices;
     this.fromFile = fromFile;
@@ -39,20 +53,38 @@ public final class Configuration {
    */
   public record Notice(boolean warning, String message, String field, String value) {}
 
+  /** Reads the configuration for the plugins on the class path, without drop-ins. */
+  public static Configuration read(List<String> arguments, Map<String, String> environment) {
+    Plugins plugins = Plugins.of(Plugins.find(Configuration.class.getClassLoader()));
+    return read(arguments, environment, _ -> plugins);
+  }
+
   /**
    * Reads the configuration.
    *
    * @param arguments the command line
    * @param environment the environment variables
-   * @throws ConfigException if it is invalid
+   * @param plugins returns the plugins, given the directory of drop-ins if one is configured
+   * @throws ConfigException if the configuration is invalid
+   * @throws PluginException if a plugin cannot be used
    */
-  public static Configuration read(List<String> arguments, Map<String, String> environment) {
-    Map<String, String> flags = FlagParser.parse(arguments);
-    String file =
-        flags.getOrDefault("config-file", environment.getOrDefault("ETCD_CONFIG_FILE", ""));
+  public static Configuration read(
+      List<String> arguments,
+      Map<String, String> environment,
+      Function<Optional<Path>, Plugins> plugins) {
+    // Drop-ins declare options, so their directory must be known before the rest is parsed.
+    boolean isVersion = arguments.stream().anyMatch(flag -> flag.matches("--?version(=true)?"));
+    String file = isVersion ? "" : peek(arguments, environment, FILE);
     List<Notice> notices = new ArrayList<>();
+    Map<?, ?> entries = file.isEmpty() ? Map.of() : ConfigFile.load(path(FILE, file), notices);
+    String directory =
+        file.isEmpty()
+            ? peek(arguments, environment, DropIns.OPTION)
+            : ConfigFile.peek(entries, DropIns.OPTION);
+    OptionTable table = table(directory, plugins);
+    Map<String, String> flags = FlagParser.parse(arguments, table);
     if (flags.containsKey("version") || file.isEmpty()) {
-      return new Configuration(merge(flags, environment, notices), notices, false);
+      return new Configuration(table, merge(table, flags, environment, notices), notices, false);
     }
     notices.add(
         new Notice(
@@ -61,14 +93,66 @@ public final class Configuration {
                 + " variables will be ignored if provided",
             "path",
             file));
-    return new Configuration(ConfigFile.read(Path.of(file), notices), notices, true);
+    return new Configuration(
+        table, ConfigFile.read(Path.of(file), entries, table, notices), notices, true);
+  }
+
+  private static OptionTable table(
+      @Nullable String directory, Function<Optional<Path>, Plugins> plugins) {
+    return new OptionTable(
+        plugins.apply(
+            Optional.ofNullable(directory)
+                .filter(text -> !text.isEmpty())
+                .map(text -> path(DropIns.OPTION, text))));
+  }
+
+  private static String peek(List<String> arguments, Map<String, String> environment, String name) {
+    return Objects.requireNonNullElse(
+        FlagParser.peek(arguments, name),
+        environment.getOrDefault(Option.text(name, "").variable(), ""));
+  }
+
+  private static Path path(String option, String text) {
+    try {
+      return Path.of(text);
+    } catch (InvalidPathException e) {
+      throw ConfigException.syntax(
+          "the value for flag -" + option + " is not a path: " + e.getReason());
+    }
+  }
+
+  /** The plugins whose options this configuration has. */
+  public Plugins plugins() {
+    return table.plugins();
+  }
+
+  /** These values with the options of other plugins. New options have their defaults. */
+  public Configuration forPlugins(Plugins others) {
+    return new Configuration(new OptionTable(others), given, new ArrayList<>(), fromFile);
+  }
+
+  /** The text of {@code --help}. Of the other arguments, only the directory of drop-ins counts. */
+  public static String help(
+      List<String> arguments,
+      Map<String, String> environment,
+      Function<Optional<Path>, Plugins> plugins) {
+    return Help.complete(table(peek(arguments, environment, DropIns.OPTION), plugins));
+  }
+
+  /** Returns the command line with secrets redacted. */
+  public List<String> withoutSecrets(List<String> arguments) {
+    return new Secrets(table).withoutSecrets(arguments);
   }
 
   private static Map<String, String> merge(
-      Map<String, String> flags, Map<String, String> environment, List<Notice> notices) {
+      OptionTable table,
+      Map<String, String> flags,
+      Map<String, String> environment,
+      List<Notice> notices) {
     Map<String, String> values = new LinkedHashMap<>(flags);
     Mistakes mistakes = new Mistakes();
-    for (Option option : OptionTable.ALL) {
+    Secrets secrets = new Secrets(table);
+    for (Option option : table.all()) {
       String value = environment.get(option.variable());
       if (value == null || option.name().equals("version")) {
         continue;
@@ -96,11 +180,10 @@ public final class Configuration {
               false,
               "recognized and used environment variable",
               option.variable(),
-              Secrets.shown(option.variable(), value)));
+              secrets.shown(option.variable(), value)));
     }
     mistakes.throwIfAny();
-    List<String> known =
-        OptionTable.ALL.stream().map(Option::variable).collect(Collectors.toList());
+    List<String> known = table.all().stream().map(Option::variable).collect(Collectors.toList());
     environment.keySet().stream()
         .filter(variable -> variable.startsWith("ETCD_") && !known.contains(variable))
         .sorted()
@@ -112,7 +195,7 @@ public final class Configuration {
                     "environment-variable",
                     variable
                         + "="
-                        + Secrets.shown(variable, String.valueOf(environment.get(variable))))));
+                        + secrets.shown(variable, String.valueOf(environment.get(variable))))));
     return values;
   }
 
@@ -124,15 +207,15 @@ public final class Configuration {
   /** Messages about the sources of the configuration, and about options that have no effect. */
   public List<Notice> notices() {
     List<Notice> all = new ArrayList<>(notices);
-    optionsBy(support -> support instanceof Support.NoEffect(String reason) ? reason : null)
+    ignoredByReason()
         .forEach((reason, options) ->
             all.add(
                 new Notice(true, "options without effect: " + reason, "options", shown(options))));
     return List.copyOf(all);
   }
 
-  /** Adds a warning about an option, unless it has been added already. */
-  void warn(String message, String field, String value) {
+  @Override
+  public void warn(String message, String field, String value) {
     Notice warning = new Notice(true, message, field, value);
     if (!notices.contains(warning)) {
       notices.add(warning);
@@ -163,34 +246,63 @@ public final class Configuration {
     Mistakes mistakes = new Mistakes();
     ConfigResolver resolver = new ConfigResolver(this);
     resolver.check(mistakes);
+    plugins().all().forEach(plugin -> mistakes.check(() -> check(plugin)));
     mistakes.throwIfAny();
     return resolver.resolve();
   }
 
-  boolean isFromFile() {
+  private void check(Installed plugin) {
+    try {
+      plugin.plugin().check(this);
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw e;
+    } catch (RuntimeException | LinkageError e) {
+      throw new PluginException(plugin + " cannot check its options", e);
+    }
+  }
+
+  @Override
+  public boolean isDeclared(String name) {
+    return table.find(name) != null;
+  }
+
+  @Override
+  public Path dataDirectory() {
+    return path("data-dir").orElseGet(() -> Path.of(text("name") + ".etcd"));
+  }
+
+  @Override
+  public List<ListenAddress> addresses(String name) {
+    return text(name).isEmpty() ? List.of() : UrlList.addresses(name, text(name));
+  }
+
+  /** Whether the server or a plugin listens on any URL with TLS. */
+  public boolean acceptsTls() {
+    return table.all().stream()
+        .filter(option -> option.type() == Option.Type.URLS && option.name().contains("listen"))
+        .flatMap(option -> words(option.name()).stream())
+        .anyMatch(url -> UrlList.scheme(url.toLowerCase(Locale.ROOT)).endsWith("s"));
+  }
+
+  @Override
+  public boolean isFromFile() {
     return fromFile;
   }
 
-  boolean isGiven(String name) {
+  @Override
+  public boolean isGiven(String name) {
     return given.containsKey(name);
   }
 
-  String text(String name) {
-    Option option = OptionTable.find(name);
+  @Override
+  public String text(String name) {
+    Option option = table.find(name);
     if (option == null) {
       throw new IllegalArgumentException("there is no option '" + name + "'");
     }
     String value = given.getOrDefault(name, option.defaultValue());
     // Scripts pass empty URL lists from unset variables. etcd keeps the default then.
-    return value.isEmpty() && option.kind() == Kind.URLS ? option.defaultValue() : value;
-  }
-
-  boolean isTrue(String name) {
-    return text(name).equals("true");
-  }
-
-  long number(String name) {
-    return Long.parseLong(text(name));
+    return value.isEmpty() && option.type() == Option.Type.URLS ? option.defaultValue() : value;
   }
 
   /** Returns the number, clamped to an {@code int}. This suits limits that are never reached. */
@@ -198,26 +310,18 @@ public final class Configuration {
     return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
-  long nanos(String name) {
-    return GoDuration.parse(text(name));
+  @Override
+  public long parseNanos(String duration) {
+    return GoDuration.parse(duration);
   }
 
-  List<String> words(String name) {
-    return text(name).isEmpty()
-        ? List.of()
-        : List.of(text(name).split(",", -1)).stream().map(String::strip).toList();
-  }
-
-  /**
-   * Groups the options with non-default values by applying {@code group} to their support. Options
-   * for which it returns null are omitted.
-   */
-  private Map<String, List<Option>> optionsBy(Function<Support, @Nullable String> group) {
+  /** The options that are set but have no effect. */
+  private Map<String, List<Option>> ignoredByReason() {
     Map<String, List<Option>> groups = new LinkedHashMap<>();
-    for (Option option : OptionTable.ALL) {
-      String key = group.apply(option.support());
-      if (key != null && !text(option.name()).equals(option.defaultValue())) {
-        groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(option);
+    for (Option option : table.all()) {
+      if (!option.ignoredBecause().isEmpty()
+          && !text(option.name()).equals(option.defaultValue())) {
+        groups.computeIfAbsent(option.ignoredBecause(), _ -> new ArrayList<>()).add(option);
       }
     }
     return groups;
@@ -225,7 +329,11 @@ public final class Configuration {
 
   private String shown(List<Option> options) {
     return options.stream()
-        .map(option -> "--" + option.name() + "=" + text(option.name()))
+        .map(option ->
+            "--"
+                + option.name()
+                + "="
+                + new Secrets(table).shown(option.name(), text(option.name())))
         .collect(Collectors.joining(", "));
   }
 }

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import static io.cairn.distribution.config.Option.Kind.BOOL;
-import static io.cairn.distribution.config.Option.Kind.DURATION;
-import static io.cairn.distribution.config.Option.Kind.TEXT;
-import static io.cairn.distribution.config.Option.Kind.WORDS;
-import static io.cairn.distribution.config.OptionSection.WORKS;
+import static io.cairn.spi.plugin.Option.Type.BOOL;
+import static io.cairn.spi.plugin.Option.Type.DURATION;
+import static io.cairn.spi.plugin.Option.Type.TEXT;
+import static io.cairn.spi.plugin.Option.Type.WORDS;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.RegistrySecurity;
 import io.cairn.distribution.config.ServerConfig.RegistryUser;
-import io.cairn.tls.TlsOptions.Credentials;
+import io.cairn.spi.tls.TlsProvider;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,27 +42,26 @@ final class DiscoveryOptions {
 
   static void addTo(OptionSection section) {
     section
-        .add("discovery-token", TEXT, "", WORKS, "Token under which the members find each other.")
-        .add("discovery-endpoints", WORDS, "", WORKS, "Endpoints of the cluster that knows it.")
-        .add("discovery-srv", TEXT, "", WORKS, "DNS domain whose SRV records name the members.")
-        .add("discovery-srv-name", TEXT, "", WORKS, "Suffix of the SRV records' service.")
-        .add("discovery-dial-timeout", DURATION, "2s", WORKS, "Dial timeout.")
-        .add("discovery-request-timeout", DURATION, "5s", WORKS, "Request timeout.")
-        .add("discovery-keepalive-time", DURATION, "2s", WORKS, "Time between pings.")
-        .add("discovery-keepalive-timeout", DURATION, "6s", WORKS, "Wait for a ping's answer.")
-        .add("discovery-insecure-transport", BOOL, "true", WORKS, "Connect without TLS.")
+        .add("discovery-token", TEXT, "", "Token under which the members find each other.")
+        .add("discovery-endpoints", WORDS, "", "Endpoints of the cluster that knows it.")
+        .add("discovery-srv", TEXT, "", "DNS domain whose SRV records name the members.")
+        .add("discovery-srv-name", TEXT, "", "Suffix of the SRV records' service.")
+        .add("discovery-dial-timeout", DURATION, "2s", "Dial timeout.")
+        .add("discovery-request-timeout", DURATION, "5s", "Request timeout.")
+        .add("discovery-keepalive-time", DURATION, "2s", "Time between pings.")
+        .add("discovery-keepalive-timeout", DURATION, "6s", "Wait for a ping's answer.")
+        .add("discovery-insecure-transport", BOOL, "true", "Connect without TLS.")
         .add(
             "discovery-insecure-skip-tls-verify",
             BOOL,
             "false",
-            WORKS,
             "Accept any certificate of the discovery service.")
-        .add("discovery-cert", TEXT, "", WORKS, "Client certificate.")
-        .add("discovery-key", TEXT, "", WORKS, "Key of the client certificate.")
-        .add("discovery-cacert", TEXT, "", WORKS, "Certificate authorities.")
-        .add("discovery-user", TEXT, "", WORKS, "User, or user:password.")
-        .add("discovery-password", TEXT, "", WORKS, "Password of the user.")
-        .add("discovery-fallback", TEXT, "exit", WORKS, "What follows a failure: 'exit'.");
+        .add("discovery-cert", TEXT, "", "Client certificate.")
+        .add("discovery-key", TEXT, "", "Key of the client certificate.")
+        .add("discovery-cacert", TEXT, "", "Certificate authorities.")
+        .add("discovery-user", TEXT, "", "User, or user:password.")
+        .add("discovery-password", TEXT, "", "Password of the user.")
+        .add("discovery-fallback", TEXT, "exit", "What follows a failure: 'exit'.");
   }
 
   /**
@@ -124,9 +122,8 @@ final class DiscoveryOptions {
         certificate.isPresent()
             || authorities.isPresent()
             || !values.isTrue("discovery-insecure-transport"),
-        values.isTrue("discovery-insecure-skip-tls-verify"),
-        certificate.map(file -> new Credentials.Files(file, key.orElseThrow())),
-        authorities);
+        new TlsProvider.ClientFiles(
+            certificate, key, authorities, values.isTrue("discovery-insecure-skip-tls-verify")));
   }
 
   private Optional<Path> path(String option) {

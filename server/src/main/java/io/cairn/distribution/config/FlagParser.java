@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.distribution.config.Option.Kind;
 import io.cairn.environment.GoDuration;
+import io.cairn.spi.plugin.Option;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +41,7 @@ final class FlagParser {
    * @throws ConfigException with exit code 2 for a flag that is unknown or malformed, 1 for an
    *     argument that is not a flag
    */
-  static Map<String, String> parse(List<String> arguments) {
+  static Map<String, String> parse(List<String> arguments, OptionTable table) {
     Map<String, String> values = new LinkedHashMap<>();
     Mistakes mistakes = new Mistakes();
     for (int i = 0; i < arguments.size(); i++) {
@@ -64,9 +64,9 @@ final class FlagParser {
       if (OptionTable.SILENTLY_IGNORED.contains(name)) {
         continue;
       }
-      Option option = OptionTable.find(name);
+      Option option = table.find(name);
       if (option == null) {
-        mistakes.add(unknown(name));
+        mistakes.add(unknown(name, table));
         // Skip the probable value, so that later unknown flags are reported too.
         if (equals < 0 && i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-")) {
           i++;
@@ -76,7 +76,7 @@ final class FlagParser {
       String value;
       if (equals >= 0) {
         value = flag.substring(equals + 1);
-      } else if (option.kind() == Kind.BOOL) {
+      } else if (option.type() == Option.Type.BOOL) {
         value = "true";
       } else if (i + 1 < arguments.size()) {
         i++;
@@ -104,7 +104,7 @@ final class FlagParser {
     if (value.indexOf('\0') >= 0) {
       throw ConfigException.syntax("the value for " + where + " has a zero byte");
     }
-    switch (option.kind()) {
+    switch (option.type()) {
       case BOOL -> {
         Boolean truth = truth(value);
         if (truth == null) {
@@ -140,12 +140,26 @@ final class FlagParser {
     return value;
   }
 
-  private static ConfigException unknown(String name) {
-    String near = NearestName.of(name, OptionTable.ALL.stream().map(Option::name).toList());
+  private static ConfigException unknown(String name, OptionTable table) {
+    String near = NearestName.of(name, table.all().stream().map(Option::name).toList());
     return ConfigException.syntax(
         "flag provided but not defined: -"
             + name
             + (near == null ? "" : " (did you mean --" + near + "?)"));
+  }
+
+  /** The last value of a flag, for use before all options are known; null if it is not given. */
+  static @Nullable String peek(List<String> arguments, String name) {
+    String value = null;
+    for (int i = 0; i < arguments.size(); i++) {
+      String flag = arguments.get(i).replaceFirst("^--", "-");
+      if (flag.startsWith("-" + name + "=")) {
+        value = flag.substring(name.length() + 2);
+      } else if (flag.equals("-" + name) && i + 1 < arguments.size()) {
+        value = arguments.get(i + 1);
+      }
+    }
+    return value;
   }
 
   /** Parses a boolean as Go does; null if the value is invalid. */

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.distribution.config.Option.Kind;
-import io.cairn.distribution.config.Option.Support;
+import io.cairn.spi.plugin.Option;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The options under one heading of the help. */
+/** The options under one heading of the help. It is changed only while a table is built. */
 final class OptionSection {
-  /** The option works as in etcd. */
-  static final Support WORKS = new Support.Works();
-
   private final String title;
   private final List<Option> options = new ArrayList<>();
 
@@ -19,10 +15,19 @@ final class OptionSection {
     this.title = title;
   }
 
-  /** Adds an option; used only while the tables are built. */
-  OptionSection add(String name, Kind kind, String value, Support support, String help) {
-    options.add(new Option(name, kind, value, support, help));
+  OptionSection add(Option option) {
+    options.add(option);
     return this;
+  }
+
+  OptionSection add(String name, Option.Type type, String value, String help) {
+    return add(Option.of(name, type, value, help));
+  }
+
+  /** Adds an option of etcd that has no effect in Cairn. */
+  OptionSection addIgnored(
+      String name, Option.Type type, String value, String reason, String help) {
+    return add(Option.of(name, type, value, help).ignored(reason));
   }
 
   String title() {

@@ -1,17 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.plugins.Installed;
+import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.spi.plugin.Option;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every option of the server: those of etcd 3.7 under their names, and Cairn's own. Only this table
- * records which options have no effect, and why. {@code docs/configuration.md} is checked against
- * this table.
+ * The options of the server and of its plugins. {@code docs/configuration.md} is checked against
+ * the table of the default distribution.
  */
 final class OptionTable {
   /** Flags of very old releases that etcd still accepts silently. */
@@ -33,28 +41,85 @@ final class OptionTable {
           "test.coverprofile",
           "test.outputdir");
 
-  /** All options by section, in the order of etcd's help. */
-  static final List<OptionSection> SECTIONS =
-      Stream.of(StoreOptions.sections(), ServiceOptions.sections(), StoreOptions.lastSections())
-          .flatMap(List::stream)
-          .toList();
+  private static final Set<String> HELP = Set.of("h", "help");
 
-  /** All options as a flat list. */
-  static final List<Option> ALL =
-      SECTIONS.stream().flatMap(section -> section.options().stream()).toList();
+  private final Plugins plugins;
+  private final List<OptionSection> sections = new ArrayList<>();
+  private final Map<String, Option> byName = new LinkedHashMap<>();
 
-  private static final Map<String, Option> BY_NAME = byName();
-
-  private OptionTable() {}
-
-  /** The option of that name, or null. */
-  static @Nullable Option find(String name) {
-    return BY_NAME.get(name);
+  /**
+   * Collects the options.
+   *
+   * @throws PluginException if a plugin declares an option that exists, or an invalid default
+   */
+  OptionTable(Plugins plugins) {
+    this.plugins = plugins;
+    sections.addAll(StoreOptions.sections());
+    sections.add(choices());
+    sections.addAll(ServiceOptions.sections());
+    sections.addAll(StoreOptions.lastSections());
+    sections.forEach(section -> section.options().forEach(each -> byName.put(each.name(), each)));
+    Map<String, Installed> owners = new HashMap<>();
+    for (Installed plugin : plugins.all()) {
+      OptionSection section =
+          new OptionSection(
+              "Plugin '" + plugin.name() + "' (" + plugin.descriptor().summary() + ")");
+      for (Option option : plugin.options()) {
+        declare(option, plugin, owners);
+        section.add(option);
+      }
+      sections.add(section);
+    }
   }
 
-  private static Map<String, Option> byName() {
-    Map<String, Option> byName = new LinkedHashMap<>();
-    ALL.forEach(option -> byName.put(option.name(), option));
-    return byName;
+  private void declare(Option option, Installed plugin, Map<String, Installed> owners) {
+    String name = option.name();
+    if (byName.putIfAbsent(name, option) != null
+        || SILENTLY_IGNORED.contains(name)
+        || HELP.contains(name)) {
+      throw new PluginException(
+          "%s declares the option --%s, which belongs to %s"
+              .formatted(plugin, name, Objects.toString(owners.get(name), "the server")));
+    }
+    owners.put(name, plugin);
+    try {
+      var _ = FlagParser.check(option, option.defaultValue(), "--" + name);
+    } catch (ConfigException e) {
+      throw new PluginException(plugin + " declares an invalid default: " + e.getMessage());
+    }
+  }
+
+  private OptionSection choices() {
+    OptionSection section = new OptionSection("Choice of plugins");
+    for (Choice choice : Choice.values()) {
+      String names =
+          plugins.candidates(choice).stream()
+              .map(Installed::name)
+              .collect(Collectors.joining(", "));
+      section.add(
+          choice.option(),
+          Option.Type.TEXT,
+          plugins.standard(choice).map(Installed::name).orElse(""),
+          "The " + choice.noun() + ": " + names + ".");
+    }
+    return section;
+  }
+
+  Plugins plugins() {
+    return plugins;
+  }
+
+  /** All options by section, in the order of the help. */
+  List<OptionSection> sections() {
+    return sections;
+  }
+
+  Collection<Option> all() {
+    return byName.values();
+  }
+
+  /** The option of that name, or null. */
+  @Nullable Option find(String name) {
+    return byName.get(name);
   }
 }

@@ -1,22 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.spi.plugin.Option;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Keeps passwords out of the log: passwords in options, and those in environment variables meant
  * for other programs, such as {@code ETCD_ROOT_PASSWORD} in etcd images.
  */
-public final class Secrets {
+final class Secrets {
   private static final String HIDDEN = "***";
   private static final String USER = "discovery_user";
 
-  private Secrets() {}
+  private final Set<String> declared;
+
+  Secrets(OptionTable table) {
+    declared =
+        table.all().stream()
+            .filter(Option::secret)
+            .map(option -> plain(option.name()))
+            .collect(Collectors.toSet());
+  }
+
+  /** The same string for an option, its flag and its variable. */
+  private static String plain(String name) {
+    return name.toLowerCase(Locale.ROOT).replace('-', '_').replaceFirst("^(_+|etcd_)", "");
+  }
 
   /** Returns the command line with secrets redacted. */
-  public static List<String> withoutSecrets(List<String> arguments) {
+  List<String> withoutSecrets(List<String> arguments) {
     List<String> shown = new ArrayList<>();
     String awaiting = ""; // The flag that the next argument belongs to, if it takes a value.
     for (String argument : arguments) {
@@ -34,8 +50,11 @@ public final class Secrets {
   }
 
   /** Returns the value of the option or variable {@code name}, redacted if it is secret. */
-  static String shown(String name, String value) {
-    String plain = name.toLowerCase(Locale.ROOT).replace('-', '_');
+  String shown(String name, String value) {
+    String plain = plain(name);
+    if (declared.contains(plain) && !value.isEmpty()) {
+      return HIDDEN;
+    }
     if (plain.endsWith(USER) && value.indexOf(':') >= 0) {
       return value.substring(0, value.indexOf(':') + 1) + HIDDEN;
     }

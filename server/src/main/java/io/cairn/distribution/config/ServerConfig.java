@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.distribution.audit.AuditOptions;
 import io.cairn.environment.RotatingFile;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.tls.ListenAddress;
+import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.transport.TransportOptions;
-import io.cairn.tls.TlsOptions;
-import io.cairn.tls.TlsOptions.Credentials;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The server's configuration after all checks.
@@ -24,81 +20,34 @@ import java.util.stream.Stream;
  * @param dataDir the data directory
  * @param walDir the log's directory, if it is not in the data directory
  * @param backend the storage backend's name
- * @param pluginsDir the plugin directory, if it is not the default
  * @param memoryBytes the total memory budget; 0 to derive it from the heap size
  * @param listen where it listens
  * @param cluster the cluster settings
  * @param limits the limits of the store
  * @param log where and what it logs
- * @param http what is served over HTTP
  * @param syncs whether files are synced at all; only tests switch that off
- * @param login how users log in
  * @param tracing the tracing settings, if enabled
  * @param audit the audit log settings, if enabled
  * @param features etcd's feature gates
+ * @param values the plugins, and the values of all options
  */
 public record ServerConfig(
     String name,
     Path dataDir,
     Optional<Path> walDir,
     String backend,
-    Optional<Path> pluginsDir,
     long memoryBytes,
     Listen listen,
     Cluster cluster,
     Limits limits,
     Log log,
-    Http http,
     boolean syncs,
-    LoginOptions login,
     Optional<Tracing> tracing,
     Optional<AuditOptions> audit,
-    List<Feature> features) {
+    List<Feature> features,
+    Configuration values) {
   /** The name of the output for systemd's journal. */
   public static final String JOURNAL = "systemd/journal";
-
-  /** A configuration with etcd's defaults for HTTP and authentication. */
-  public ServerConfig(
-      String name,
-      Path dataDir,
-      Optional<Path> walDir,
-      String backend,
-      Optional<Path> pluginsDir,
-      long memoryBytes,
-      Listen listen,
-      Cluster cluster,
-      Limits limits,
-      Log log,
-      boolean syncs) {
-    this(
-        name,
-        dataDir,
-        walDir,
-        backend,
-        pluginsDir,
-        memoryBytes,
-        listen,
-        cluster,
-        limits,
-        log,
-        Http.DEFAULT,
-        syncs,
-        LoginOptions.DEFAULT,
-        Optional.empty(),
-        Optional.empty(),
-        List.of());
-  }
-
-  /** Whether any address accepts TLS. */
-  public boolean acceptsTls() {
-    return Stream.of(
-            listen.clientAddresses(),
-            listen.peerAddresses(),
-            http.addresses(),
-            http.healthAddresses())
-        .flatMap(List::stream)
-        .anyMatch(address -> address.security().offersTls());
-  }
 
   /**
    * Where the server listens.
@@ -108,37 +57,13 @@ public record ServerConfig(
    * @param advertisedClientUrls the URLs advertised to clients
    * @param peerAddresses where it listens for other members
    * @param transport the limits of connections
-   * @param tls how connections are secured where a URL is {@code https}
    */
   public record Listen(
       List<String> clientUrls,
       List<ListenAddress> clientAddresses,
       List<String> advertisedClientUrls,
       List<ListenAddress> peerAddresses,
-      TransportOptions transport,
-      TlsOptions tls) {}
-
-  /**
-   * The HTTP settings.
-   *
-   * @param origins the origins allowed by CORS, or {@code *}
-   * @param hosts the host names allowed in requests, or {@code *}
-   * @param gateway whether the JSON gateway is served
-   * @param console whether the console is served
-   * @param addresses addresses for HTTP clients only
-   * @param healthAddresses addresses for health checks only
-   */
-  public record Http(
-      Set<String> origins,
-      Set<String> hosts,
-      boolean gateway,
-      boolean console,
-      List<ListenAddress> addresses,
-      List<ListenAddress> healthAddresses) {
-    /** Serves everything to every client, on the gRPC addresses. */
-    static final Http DEFAULT =
-        new Http(Set.of("*"), Set.of("*"), true, true, List.of(), List.of());
-  }
+      TransportOptions transport) {}
 
   /**
    * The cluster settings of the member.
@@ -237,15 +162,9 @@ public record ServerConfig(
    * How the connection to a registry is secured.
    *
    * @param always whether endpoints without a scheme use TLS
-   * @param trustsAll whether any certificate is accepted
-   * @param certificate the certificate that this member presents, with its key
-   * @param authorities the bundle of trusted CAs
+   * @param files the client certificate and the trusted CAs
    */
-  public record RegistrySecurity(
-      boolean always,
-      boolean trustsAll,
-      Optional<Credentials.Files> certificate,
-      Optional<Path> authorities) {}
+  public record RegistrySecurity(boolean always, TlsProvider.ClientFiles files) {}
 
   /** The credentials with which this member logs in to a registry. */
   public record RegistryUser(String name, String password) {}

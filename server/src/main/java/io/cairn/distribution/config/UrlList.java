@@ -3,10 +3,14 @@ package io.cairn.distribution.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cairn.spi.tls.ListenAddress;
+import io.cairn.spi.tls.ListenAddress.Security;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeSet;
 
 /**
@@ -37,6 +41,23 @@ final class UrlList {
       urls.add(url);
     }
     return List.copyOf(urls);
+  }
+
+  /** The addresses of the URLs in {@code text}; one may accept both plain text and TLS. */
+  static List<ListenAddress> addresses(String option, String text) {
+    Map<ListenAddress, Security> addresses = new LinkedHashMap<>();
+    for (String url : parse(option, text)) {
+      addresses.merge(
+          isSocket(url)
+              ? ListenAddress.ofSocket(socket(url), Security.PLAIN)
+              : new ListenAddress(bindAddress(option, url), Security.PLAIN),
+          scheme(url).endsWith("s") ? Security.TLS : Security.PLAIN,
+          (one, other) -> one == other ? one : Security.BOTH);
+    }
+    return addresses.entrySet().stream()
+        .map(entry ->
+            new ListenAddress(entry.getKey().address(), entry.getValue(), entry.getKey().socket()))
+        .toList();
   }
 
   private static String withLowerCaseScheme(String url) {

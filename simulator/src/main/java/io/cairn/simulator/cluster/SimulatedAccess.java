@@ -3,7 +3,7 @@ package io.cairn.simulator.cluster;
 
 import dagger.BindsInstance;
 import dagger.Component;
-import io.cairn.authrbac.RbacModule;
+import io.cairn.authrbac.RbacBindings;
 import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.authrbac.login.SecretSource;
 import io.cairn.simulator.environment.MemberLife;
@@ -17,7 +17,7 @@ import jakarta.inject.Singleton;
 
 /** Users, roles and tokens of one process, as in a server. */
 @Singleton
-@Component(modules = RbacModule.class)
+@Component(modules = RbacBindings.class)
 interface SimulatedAccess {
   /** The cheapest hashes: there is nothing to protect. */
   LoginOptions OPTIONS =

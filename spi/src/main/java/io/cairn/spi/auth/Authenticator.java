@@ -3,6 +3,7 @@ package io.cairn.spi.auth;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -13,6 +14,9 @@ import java.util.concurrent.CompletionStage;
  */
 @ThreadSafe
 public interface Authenticator {
+  /** Treats every caller as anonymous. */
+  Authenticator ANONYMOUS = (_, _) -> CompletableFuture.completedFuture(Identity.ANONYMOUS);
+
   /** The identity that the caller's token or certificate proves. */
   CompletionStage<Identity> identify(Caller caller, AccessView view);
 }

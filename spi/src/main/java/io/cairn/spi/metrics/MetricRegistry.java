@@ -11,9 +11,10 @@ import java.util.function.BiConsumer;
 public final class MetricRegistry {
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
-  /** Adds {@code part} if it publishes metrics. */
+  /** Adds {@code part} if it publishes metrics and has not been added. */
+  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different parts.
   public void add(Object part) {
-    if (part instanceof MetricSource source) {
+    if (part instanceof MetricSource source && sources.stream().noneMatch(each -> each == part)) {
       sources.add(source);
     }
   }

@@ -20,14 +20,24 @@ public record PluginDescriptor(
 
   /** The interfaces that plugins implement. */
   public enum Kind {
-    /** {@code io.cairn.spi.storage}. */
+    /** {@code io.cairn.spi.storage.StorageBackend}. */
     STORAGE,
-    /** {@code io.cairn.spi.consensus}. */
+    /** {@code io.cairn.spi.consensus.ConsensusPlugin}. */
     CONSENSUS,
-    /** {@code io.cairn.spi.auth}. */
+    /** {@code io.cairn.spi.auth.AccessPlugin}. */
     AUTH,
-    /** {@code io.cairn.spi.transport}. */
-    TRANSPORT
+    /** {@code io.cairn.spi.transport.TransportPlugin}. */
+    TRANSPORT,
+    /** {@code io.cairn.spi.auth.LoginPlugin}. */
+    LOGIN,
+    /** {@link TlsPlugin}. */
+    TLS,
+    /** {@code io.cairn.spi.network.NetworkPlugin}. */
+    NETWORK,
+    /** {@code io.cairn.spi.archive.ArchivePlugin}. */
+    ARCHIVE,
+    /** {@link ExtensionPlugin}. */
+    EXTENSION
   }
 
   /** Checks the name and orders the capabilities. */
@@ -39,6 +49,12 @@ public record PluginDescriptor(
               + "'");
     }
     capabilities = capabilities.stream().sorted().toList();
+  }
+
+  /** Describes a plugin. Pass {@link #SPI_VERSION} as {@code spiVersion} (P2). */
+  public static PluginDescriptor of(
+      String name, Kind kind, int spiVersion, String summary, String... capabilities) {
+    return new PluginDescriptor(name, kind, spiVersion, summary, List.of(capabilities));
   }
 
   /** Whether the plugin offers {@code capability}. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How plugins describe themselves, and how the server checks compatibility.
+ * How plugins describe themselves, declare their options and get the services of a member.
  *
  * <h2>Rules</h2>
  *
@@ -12,8 +12,17 @@
  *   <li>P3 A plugin offers only the capabilities that it lists; using another one is refused as the
  *       contract of its interface says.
  *   <li>P4 A name is lower-case letters, digits and hyphens, as in the configuration.
- *   <li>P5 A plugin's jar lists its class in {@code META-INF/services}, under the name of the
- *       interface, so that {@link java.util.ServiceLoader} finds it.
+ *   <li>P5 A plugin's jar lists its class in {@code META-INF/services/io.cairn.spi.plugin.Plugin},
+ *       so that {@link java.util.ServiceLoader} finds it. A storage backend may be listed under the
+ *       name of {@code StorageBackend} instead.
+ *   <li>P6 The constructor of a plugin does nothing. One plugin object may create parts for several
+ *       members in one process.
+ *   <li>P7 No two plugins declare the same option. An option's name should begin with the name of
+ *       its plugin.
+ *   <li>P8 A plugin gets everything that it needs from its {@link PluginContext}. If it cannot
+ *       create its part, it throws an unchecked exception with a message for the operator.
+ *   <li>P9 If a part implements {@code MetricSource} or {@link HealthCheck}, the server publishes
+ *       its metrics or its health from the moment that it is created.
  * </ul>
  */
 package io.cairn.spi.plugin;

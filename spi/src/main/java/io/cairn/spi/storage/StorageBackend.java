@@ -2,6 +2,8 @@
 package io.cairn.spi.storage;
 
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 
 /**
@@ -13,12 +15,18 @@ import io.cairn.spi.plugin.PluginDescriptor;
  * <b>Failure.</b> {@link StorageException} and nothing else.
  */
 @ThreadSafe
-public interface StorageBackend {
+public interface StorageBackend extends Plugin {
   /** The capability of keeping data across a restart (S13). */
   String DURABLE = "durable";
 
   /** Describes this backend; its kind is STORAGE (P1). */
+  @Override
   PluginDescriptor descriptor();
+
+  /** Returns the backend that one member uses. A backend that has options reads them here. */
+  default StorageBackend configure(PluginContext context) {
+    return this;
+  }
 
   /**
    * Opens the engine in {@link StorageOptions#directory}, creating what is missing.

@@ -3,10 +3,12 @@ package io.cairn.spi.tls;
 
 import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -73,6 +75,35 @@ public interface TlsProvider {
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot set up TLS: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * A context for connections to a service outside the cluster, from PEM files.
+   *
+   * @throws IOException naming the file that cannot be used, or if this provider reads no files,
+   *     which is the default
+   */
+  default SSLContext clientContext(ClientFiles files) throws IOException {
+    throw new IOException("this server has no TLS plugin that reads PEM files");
+  }
+
+  /**
+   * The files of a connection to a service outside the cluster.
+   *
+   * @param certificate the client certificate, if there is one
+   * @param key the key of that certificate
+   * @param caFile the trusted CAs; without it, those of the system
+   * @param skipsVerification whether any server certificate is accepted
+   */
+  record ClientFiles(
+      Optional<Path> certificate,
+      Optional<Path> key,
+      Optional<Path> caFile,
+      boolean skipsVerification) {}
+
+  /** Whether the certificates of members must come from CAs that the operator has named. */
+  default boolean hasPeerCas() {
+    return false;
   }
 
   /** Starts a check for renewed certificates, keys and CAs (K7), and does not wait for it. */

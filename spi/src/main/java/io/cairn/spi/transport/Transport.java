@@ -3,6 +3,7 @@ package io.cairn.spi.transport;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,6 +28,11 @@ public interface Transport {
   List<InetSocketAddress> start(
       StoreService store, List<InetSocketAddress> addresses, TransportOptions options)
       throws IOException;
+
+  /** The error text that this transport sends for a refusal. The audit log records it. */
+  default String errorText(StoreException refusal) {
+    return refusal.reason().getClass().getSimpleName();
+  }
 
   /** Accepts no new calls and waits for running ones, at most {@code timeoutMillis} (T3). */
   void drain(long timeoutMillis);

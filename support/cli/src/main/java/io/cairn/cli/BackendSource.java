@@ -1,19 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.storage.StorageBackend;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
-/** The storage backends of a distribution. */
+/** The storage backends and other plugins of a distribution. */
 @FunctionalInterface
 public interface BackendSource {
   /**
-   * Creates the backend with that name.
+   * Creates the backend with that name, or the default one if the name is empty.
    *
    * @param pluginsDir the directory of drop-in jars; if empty, the server's default
    * @throws ToolException if there is no such backend, with the available names, or if a drop-in is
    *     invalid
    */
   StorageBackend require(String name, Optional<Path> pluginsDir) throws ToolException;
+
+  /**
+   * An installed plugin.
+   *
+   * @param isDefault whether the server chooses it if no option names another one
+   */
+  record Listed(PluginRegistry.Entry entry, List<Option> options, boolean isDefault) {}
+
+  /**
+   * All plugins, by kind and name.
+   *
+   * @throws ToolException if a drop-in is invalid
+   */
+  default List<Listed> plugins(Optional<Path> pluginsDir) throws ToolException {
+    return List.of();
+  }
 }

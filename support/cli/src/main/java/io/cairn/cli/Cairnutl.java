@@ -49,12 +49,15 @@ public final class Cairnutl {
     root.mixinStandardHelpOptions(false).addOption(help());
     root.addOption(writeOut());
     root.addOption(timeout());
-    root.addSubcommand("cert", CertCommand.specification().addOption(help()));
+    if (Cairnutl.class.getResource("/io/cairn/tls/CertificateAuthority.class") != null) {
+      root.addSubcommand("cert", CertCommand.specification().addOption(help()));
+    }
     root.addSubcommand("completion", CompletionCommand.specification().addOption(help()));
     root.addSubcommand("defrag", DefragCommand.specification(backends).addOption(help()));
     root.addSubcommand("hashkv", HashKvCommand.specification().addOption(help()));
     root.addSubcommand("help", HelpCommand.specification().addOption(help()));
     root.addSubcommand("migrate", MigrateCommand.specification(backends).addOption(help()));
+    root.addSubcommand("plugins", PluginsCommand.specification(backends).addOption(help()));
     CommandSpec snapshot = SnapshotArguments.group().addOption(help());
     snapshot.addSubcommand("status", SnapshotStatusCommand.specification().addOption(help()));
     snapshot.addSubcommand(

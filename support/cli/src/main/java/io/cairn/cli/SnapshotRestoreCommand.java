@@ -6,6 +6,7 @@ import static io.cairn.cli.SharedOptions.text;
 import io.cairn.environment.SystemTime;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -49,7 +50,8 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
                 text(BUMP, "N", "Raise the revision by N, beyond those that clients have seen."))
             .addOption(
                 flag(MARK_COMPACTED, "With --bump-revision: mark earlier revisions as compacted."))
-            .addOption(text(BACKEND, "BACKEND", "The storage backend; default 'rocksdb'."))
+            .addOption(
+                text(BACKEND, "BACKEND", "The storage backend; by default, the server's default."))
             .addOption(SharedOptions.pluginsDir())
             .addOption(OptionSpec.builder(MAP_SIZE).type(String.class).hidden(true).build());
     restore
@@ -79,13 +81,15 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
           "snapshot restore requires exactly one argument", ToolException.ARGUMENTS);
     }
     String name = arguments.matchedOptionValue(NAME, "default");
+    String backend = arguments.matchedOptionValue(BACKEND, "");
+    Optional<Path> pluginsDir = SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR);
     SnapshotRestore.Request request =
         new SnapshotRestore.Request(
             files.getFirst(),
             SharedOptions.path(arguments, SharedOptions.DATA_DIR).orElse(Path.of(name + ".etcd")),
             SharedOptions.path(arguments, WAL_DIR),
-            arguments.matchedOptionValue(BACKEND, "rocksdb"),
-            SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR),
+            backend.isEmpty() ? backends.require("", pluginsDir).descriptor().name() : backend,
+            pluginsDir,
             new ClusterFounding.Origin(
                 name,
                 arguments.matchedOptionValue(CLUSTER, "default=http://localhost:2380"),

@@ -40,7 +40,7 @@ record ToolRun(int exitCode, String out, String err) {
     int exitCode =
         new Cairnutl(
                 (name, plugins) -> {
-                  StorageBackend backend = BACKENDS.get(name);
+                  StorageBackend backend = BACKENDS.get(name.isEmpty() ? "rocksdb" : name);
                   if (backend == null) {
                     throw new ToolException(
                         "no storage backend '%s'; there are %s".formatted(name, BACKENDS.keySet()));

@@ -3,6 +3,7 @@ package io.cairn.networkgrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.http2.PeerPages;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
@@ -11,13 +12,11 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
-import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsProvider;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -49,9 +48,8 @@ import org.jspecify.annotations.Nullable;
  * URL cannot be used, and with a {@link java.util.concurrent.TimeoutException} if the response did
  * not arrive in time.
  */
-@Singleton
 @ThreadSafe
-public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
+public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   private static final int INQUIRIES_MAX = 64;
 
   private final PeerNetworkOptions options;
@@ -75,7 +73,6 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
   private boolean isStopped;
 
   /** Creates a network that is neither bound nor started. */
-  @Inject
   public GrpcPeerNetwork(
       PeerNetworkOptions options,
       Scheduler scheduler,
@@ -117,13 +114,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
         addresses.stream().map(address -> new ListenAddress(address, Security.PLAIN)).toList());
   }
 
-  /**
-   * Listens on {@code addresses}, each with its own security, once.
-   *
-   * @return the addresses bound, with their ports where 0 was requested
-   * @throws IOException naming the address that cannot be bound, or the file that TLS cannot use;
-   *     none is bound then
-   */
+  @Override
   public List<InetSocketAddress> bindSecured(List<ListenAddress> addresses) throws IOException {
     PeerListener opened;
     synchronized (this) {
@@ -139,13 +130,14 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     return opened.bind(addresses);
   }
 
-  /**
-   * Requires the certificates of other members to be valid for {@code name} instead of the host in
-   * the member's URL. Call this before the first connection if the hosts come from a source that
-   * could be forged.
-   */
+  @Override
   public void expectCertificatesFor(String name) {
     tls.expect(name);
+  }
+
+  @Override
+  public void start(long clusterId, long memberId, long incarnation, long boot) {
+    start(new PeerIdentity(clusterId, memberId, incarnation, boot));
   }
 
   /** Accepts connections of other members and connects to them, as {@code self}. */
@@ -197,10 +189,7 @@ public final class GrpcPeerNetwork implements PeerNetwork, MetricSource {
     return running;
   }
 
-  /**
-   * Ends all connections and releases the addresses; does nothing if the network is stopped
-   * already.
-   */
+  @Override
   public void stop() {
     NetworkLoop running;
     PeerListener listening;

@@ -1,24 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
-import dagger.Binds;
-import dagger.BindsOptionalOf;
 import dagger.Module;
+import dagger.Provides;
+import dagger.multibindings.IntoSet;
 import io.cairn.spi.network.PeerNetwork;
-import io.cairn.spi.tls.TlsProvider;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
 
-/** Adds the gRPC peer network to a distribution, which must provide {@link PeerNetworkOptions}. */
+/** Adds the gRPC peer network to a distribution. */
 @Module
 public interface GrpcPeerNetworkModule {
-  /** The only implementation. */
-  @Binds
-  PeerNetwork bind(GrpcPeerNetwork network);
+  /** Lists the plugin. */
+  @Provides
+  @IntoSet
+  static Plugin plugin() {
+    return new GrpcNetworkPlugin();
+  }
 
-  /** Without a provider in the distribution, members connect without TLS. */
-  @BindsOptionalOf
-  TlsProvider tls();
-
-  /** Without this binding, the peer port rejects HTTP/1.1 clients. */
-  @BindsOptionalOf
-  PeerPages pages();
+  /** Lets the distribution's own modules inject the part. */
+  @Provides
+  static PeerNetwork network(PluginContext context) {
+    return context.get(PeerNetwork.class);
+  }
 }

@@ -10,6 +10,7 @@ import io.cairn.http2.Endpoint;
 import io.cairn.http2.HeaderField;
 import io.cairn.http2.Http2Handler;
 import io.cairn.http2.Http2Stream;
+import io.cairn.http2.PeerPages;
 import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.PeerNetwork;

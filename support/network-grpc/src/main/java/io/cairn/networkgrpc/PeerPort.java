@@ -7,6 +7,7 @@ import io.cairn.grpctls.Eviction;
 import io.cairn.grpctls.RejectionLog;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
+import io.cairn.http2.PeerPages;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.ClientMemory;

@@ -7,7 +7,7 @@ import io.cairn.apigrpc.GrpcSettings;
 import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.apigrpc.GrpcTransportModule;
 import io.cairn.apihttp.HttpApiModule;
-import io.cairn.authrbac.RbacModule;
+import io.cairn.authrbac.RbacBindings;
 import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
@@ -20,7 +20,7 @@ import jakarta.inject.Singleton;
 
 /** The plugins of a member. The API and access control are the same as in a server. */
 @Singleton
-@Component(modules = {GrpcTransportModule.class, HttpApiModule.class, RbacModule.class})
+@Component(modules = {GrpcTransportModule.class, HttpApiModule.class, RbacBindings.class})
 interface MemberComponent {
   AccessControl access();
 

@@ -32,7 +32,7 @@ final class ModuleRules {
 
   /** May name plugins, since choosing among them is what they do. */
   private static final Set<String> ASSEMBLERS =
-      Set.of("benchmarks", "cli", "distribution", "endtoend", "examples", "junit", "simulator");
+      Set.of("benchmarks", "cli", "standard", "endtoend", "examples", "junit", "simulator");
 
   private static final Set<String> PLUGINS =
       Set.of("apigrpc", "apihttp", "authrbac", "consensusraft", "networkgrpc", "tls");
@@ -153,6 +153,9 @@ final class ModuleRules {
   }
 
   private static String moduleNameOf(JavaClass type) {
+    if (type.getPackageName().equals("io.cairn.distribution.standard")) {
+      return "standard"; // The other packages of io.cairn.distribution are the module server.
+    }
     String module = Product.moduleOf(type);
     return module == null ? "" : module;
   }

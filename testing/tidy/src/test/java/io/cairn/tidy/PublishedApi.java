@@ -35,6 +35,7 @@ final class PublishedApi {
           "io.cairn.backendrocksdb.RocksDbBackend",
           "io.cairn.backendsqlite.SqliteBackend",
           "io.cairn.consensusraft.runtime.RaftConsensus",
+          "io.cairn.distribution.Distribution",
           "io.cairn.distribution.EmbeddedServer",
           "io.cairn.distribution.KeyWatch",
           "io.cairn.distribution.Main",

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp;
+
+import static io.cairn.spi.plugin.Option.Type.BOOL;
+import static io.cairn.spi.plugin.Option.Type.URLS;
+import static io.cairn.spi.plugin.Option.Type.WORDS;
+
+import io.cairn.apigrpc.HttpFrontend;
+import io.cairn.apigrpc.Startup;
+import io.cairn.http2.PeerPages;
+import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.plugin.Extension;
+import io.cairn.spi.plugin.ExtensionPlugin;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.store.StoreService;
+import io.cairn.spi.tls.ListenAddress;
+import io.netty.channel.ChannelHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the JSON gateway, health checks, metrics and the console on the addresses of gRPC. */
+public final class HttpPlugin implements ExtensionPlugin {
+  @Override
+  public PluginDescriptor descriptor() {
+    return PluginDescriptor.of(
+        "http",
+        PluginDescriptor.Kind.EXTENSION,
+        PluginDescriptor.SPI_VERSION,
+        "JSON gateway, keys over HTTP, health checks, metrics and console");
+  }
+
+  @Override
+  public List<Option> options() {
+    return List.of(
+        Option.of("listen-client-http-urls", URLS, "", "URLs to listen on for HTTP clients only."),
+        Option.of(
+            "listen-metrics-urls",
+            URLS,
+            "",
+            "URLs to listen on for metrics and health checks only."),
+        Option.of("enable-grpc-gateway", BOOL, "true", "Serve the JSON gateway at /v3/."),
+        Option.of("enable-console", BOOL, "true", "Serve the console at /console."),
+        Option.of("cors", WORDS, "*", "Origins whose pages may read HTTP responses."),
+        Option.of("host-whitelist", WORDS, "*", "Host names that HTTP requests may use."));
+  }
+
+  @Override
+  public void check(Settings settings) {
+    var _ = read(settings);
+  }
+
+  @Override
+  public Optional<Extension> create(PluginContext context) {
+    return Optional.of(
+        new Served(
+            new HttpApi(
+                context.log(),
+                Optional.of(read(context.settings())),
+                context.get(MetricRegistry.class),
+                context.scheduler())));
+  }
+
+  private static HttpSettings read(Settings settings) {
+    return new HttpSettings(
+        Set.copyOf(settings.words("cors")),
+        Set.copyOf(settings.words("host-whitelist")),
+        settings.isTrue("enable-grpc-gateway"),
+        settings.isTrue("enable-console"),
+        settings.addresses("listen-client-http-urls"),
+        settings.addresses("listen-metrics-urls"));
+  }
+
+  /** The API as the gRPC transport and the peer network find it. */
+  private static final class Served implements Extension, HttpFrontend, PeerPages {
+    private final HttpApi api;
+
+    // Written once when the store is open, read by the thread of the peer network.
+    private volatile @Nullable StoreService store;
+
+    Served(HttpApi api) {
+      this.api = api;
+    }
+
+    @Override
+    public void start(StoreService store) {
+      this.store = store;
+    }
+
+    @Override
+    public List<ChannelHandler> handlers() {
+      StoreService present = store;
+      return present == null ? List.of() : api.handlersForPeers(present);
+    }
+
+    @Override
+    public boolean sharesAddresses() {
+      return api.sharesAddresses();
+    }
+
+    @Override
+    public Map<ListenAddress, HttpFrontend> addresses() {
+      return api.addresses();
+    }
+
+    @Override
+    public Requests open(Startup startup) {
+      return api.open(startup);
+    }
+  }
+}

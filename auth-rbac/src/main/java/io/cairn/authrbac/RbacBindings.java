@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac;
+
+import dagger.Binds;
+import dagger.BindsOptionalOf;
+import dagger.Module;
+import dagger.Provides;
+import io.cairn.authrbac.login.LoginOptions;
+import io.cairn.authrbac.login.PluginLogins;
+import io.cairn.authrbac.login.RbacAuthenticator;
+import io.cairn.authrbac.login.SecretSource;
+import io.cairn.authrbac.state.IssuedTokens;
+import io.cairn.authrbac.state.RbacAccess;
+import io.cairn.spi.auth.AccessControl;
+import io.cairn.spi.auth.Authenticator;
+import io.cairn.spi.tls.TlsProvider;
+import jakarta.inject.Singleton;
+
+/** Wires access control for a component that provides {@link LoginOptions} and the environment. */
+@Module
+public interface RbacBindings {
+  /** Users, roles and permissions may take a sixth of the heap. */
+  @Provides
+  @Singleton
+  static RbacAccess rbac(IssuedTokens tokens, LoginOptions options) {
+    return new RbacAccess(tokens, options.heapBytes() / 6);
+  }
+
+  /** Users, roles and permissions. */
+  @Binds
+  AccessControl access(RbacAccess access);
+
+  /** Identifies callers. */
+  @Binds
+  Authenticator authenticator(RbacAuthenticator authenticator);
+
+  /** Passes the tokens that commands issue from the state to the authenticator. */
+  @Binds
+  IssuedTokens issuedTokens(RbacAuthenticator authenticator);
+
+  /** Verifies the certificate of a token issuer. If no provider is bound, the JDK verifies it. */
+  @BindsOptionalOf
+  TlsProvider tls();
+
+  /** The checks of login plugins. */
+  @BindsOptionalOf
+  PluginLogins logins();
+
+  /** Bound only by simulations and tests; a server does not need it. */
+  @BindsOptionalOf
+  SecretSource secretSource();
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.login;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.spi.auth.PasswordCheck;
+import io.cairn.spi.auth.PasswordCheck.Account;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.LazyLane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs the password checks of login plugins, on a lane that is created for the first login. */
+@ThreadSafe
+public final class PluginLogins {
+  private final List<PasswordCheck> checks;
+  private final FairQueue<Account> queue;
+  private final EventLog log;
+
+  /** The failure that was logged last. Only the lane uses it. */
+  private String logged = "";
+
+  /** Runs {@code checks} in this order. */
+  public PluginLogins(
+      List<PasswordCheck> checks,
+      LoginOptions options,
+      Scheduler scheduler,
+      TimeSource time,
+      EventLog log) {
+    this.checks = List.copyOf(checks);
+    this.queue =
+        new FairQueue<>(
+            new LazyLane(scheduler, "login-plugins"),
+            time,
+            LoginMemory.of(options).passwordQueue());
+    this.log = log;
+  }
+
+  boolean isEmpty() {
+    return checks.isEmpty();
+  }
+
+  /**
+   * Finds the account. Results are not cached, so a change of the accounts counts at once.
+   *
+   * @param fingerprint equal for logins with the same name and password, which share one check
+   */
+  CompletableFuture<Account> check(
+      Caller caller, String name, String password, String fingerprint) {
+    long bytes = 2L * (name.length() + password.length());
+    return queue.submit(
+        caller, new FairQueue.Job<>(fingerprint, name, bytes, () -> account(name, password)));
+  }
+
+  private Account account(String name, String password) {
+    String failure = "";
+    for (PasswordCheck check : checks) {
+      try {
+        Optional<Account> account = check.check(name, password);
+        if (account.isPresent()) {
+          return account.get();
+        }
+      } catch (IOException | RuntimeException | LinkageError e) {
+        // Only the message of an IOException is known not to contain the password.
+        failure =
+            check.getClass().getName()
+                + ": "
+                + (e instanceof IOException ? e : e.getClass().getName());
+        if (!failure.equals(logged)) {
+          log.warn("a login plugin cannot check passwords", field("error", failure));
+          logged = failure;
+        }
+      }
+    }
+    if (!failure.isEmpty()) {
+      throw new StoreException(new Reason.Internal("a login plugin failed; see the member's log"));
+    }
+    logged = "";
+    throw new StoreException(new Reason.AuthenticationFailed());
+  }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.authrbac.state;
+
+import io.cairn.spi.auth.PasswordCheck.Account;
+import io.cairn.spi.store.AuthRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated login of an account that a login plugin has accepted.
+ *
+ * <p>The command is a login with an empty name, whose other field holds the fingerprint, the user
+ * and the roles. No user has an empty name, so a member that does not know this form refuses the
+ * command. Its state stays equal to that of the others, because tokens are not part of the state.
+ *
+ * @param fingerprint identifies the token
+ */
+public record AccountLogin(String fingerprint, Account account) {
+  private static final String SEPARATOR = "\0";
+
+  /** The command to replicate. */
+  public AuthRequest.Authenticate command() {
+    List<String> parts = new ArrayList<>(List.of(fingerprint, account.user()));
+    parts.addAll(account.roles());
+    return new AuthRequest.Authenticate("", String.join(SEPARATOR, parts));
+  }
+
+  /** Decodes a command; null if it is the login of a stored user. */
+  static @Nullable AccountLogin of(String name, String field) {
+    List<String> parts = List.of(field.split(SEPARATOR, -1));
+    return !name.isEmpty() || parts.size() < 2
+        ? null
+        : new AccountLogin(
+            parts.getFirst(), new Account(parts.get(1), parts.subList(2, parts.size())));
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensusraft.runtime;
+
+import io.cairn.spi.consensus.AppliedPoint;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.consensus.StoppedMember;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+
+/** Consensus by Raft, with the log in the member's data directory. */
+public final class RaftPlugin implements ConsensusPlugin {
+  @Override
+  public PluginDescriptor descriptor() {
+    return PluginDescriptor.of(
+        "raft",
+        PluginDescriptor.Kind.CONSENSUS,
+        PluginDescriptor.SPI_VERSION,
+        "Raft: a majority of the members keeps the log");
+  }
+
+  @Override
+  public boolean isPreferred() {
+    return true;
+  }
+
+  @Override
+  public Consensus create(PluginContext context, ConsensusOptions options) {
+    return new RaftConsensus(
+        options,
+        context.get(Disk.class),
+        context.scheduler(),
+        context.time(),
+        context.get(Rng.class),
+        context.log(),
+        context.get(ProcessExit.class),
+        context.get(PeerNetwork.class));
+  }
+
+  @Override
+  public StoppedMember stoppedMember() {
+    return new StoppedRaftMember();
+  }
+
+  @Override
+  public void beginLog(PluginContext context, ConsensusOptions options, AppliedPoint point) {
+    RaftConsensus.begin(options, point, context.get(Disk.class), new CallersLane(), context.log());
+  }
+
+  /** Runs tasks on the calling thread. */
+  private record CallersLane() implements Lane {
+    @Override
+    public String name() {
+      return "caller";
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+  }
+}

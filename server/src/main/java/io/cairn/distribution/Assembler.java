@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.spi.plugin.Plugin;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Reads the options of a member, and builds the member for them.
+ *
+ * @param plugins returns the plugins whose options are accepted, given the directory of drop-ins
+ */
+record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assembly) {
+  static Assembler of(Distribution distribution) {
+    return new Assembler(directory -> listed(distribution).withDropIns(directory), Server::of);
+  }
+
+  /**
+   * A component that provides the server names its plugins only after the options are read. The
+   * options are therefore those of the plugins on the class path.
+   */
+  static Assembler of(Main.Assembly assembly) {
+    return new Assembler(
+        _ -> listed(() -> Set.copyOf(Plugins.find(Assembler.class.getClassLoader()))), assembly);
+  }
+
+  private static Plugins listed(Distribution distribution) {
+    Set<Plugin> plugins;
+    try {
+      plugins = distribution.plugins();
+    } catch (ServiceConfigurationError | RuntimeException | LinkageError e) {
+      throw new PluginException("the plugins of this distribution cannot be created", e);
+    }
+    return Plugins.of(plugins);
+  }
+
+  Configuration read(List<String> arguments, Map<String, String> environment) {
+    return Configuration.read(arguments, environment, plugins);
+  }
+}

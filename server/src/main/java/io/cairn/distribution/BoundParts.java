@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import dagger.Lazy;
+import io.cairn.distribution.plugins.Installed;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.spi.auth.AccessControl;
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.auth.Authenticator;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.consensus.StoppedMember;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
+import io.cairn.spi.plugin.TlsPlugin;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.tls.TlsProvider;
+import io.cairn.spi.transport.Transport;
+import io.cairn.spi.transport.TransportPlugin;
+import jakarta.inject.Inject;
+import jakarta.inject.Provider;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Collects the plugins of a component that provides the server itself. Such a component may also
+ * bind parts directly, without a plugin; this class describes them as plugins.
+ */
+final class BoundParts {
+  /** A transport that is bound under this name serves the client URLs. */
+  private static final String CLIENT_TRANSPORT = "grpc";
+
+  private final Provider<Set<Plugin>> listed;
+  private final Map<String, Provider<StorageBackend>> backends;
+  private final Map<String, Provider<Transport>> transports;
+  private final Optional<Lazy<Consensus>> consensus;
+  private final Optional<StoppedMember> stoppedMember;
+  private final Optional<Lazy<AccessControl>> access;
+  private final Optional<Lazy<Authenticator>> authenticator;
+  private final Optional<Lazy<TlsProvider>> tls;
+
+  @Inject
+  BoundParts(
+      Provider<Set<Plugin>> listed,
+      Map<String, Provider<StorageBackend>> backends,
+      Map<String, Provider<Transport>> transports,
+      Optional<Lazy<Consensus>> consensus,
+      Optional<StoppedMember> stoppedMember,
+      Optional<Lazy<AccessControl>> access,
+      Optional<Lazy<Authenticator>> authenticator,
+      Optional<Lazy<TlsProvider>> tls) {
+    this.listed = listed;
+    this.backends = backends;
+    this.transports = transports;
+    this.consensus = consensus;
+    this.stoppedMember = stoppedMember;
+    this.access = access;
+    this.authenticator = authenticator;
+    this.tls = tls;
+  }
+
+  /** The listed plugins, and a plugin for each bound part that none of them creates. */
+  Plugins plugins() {
+    // HttpModule and HttpApiModule list the same plugin.
+    Map<String, Plugin> distinct = new TreeMap<>();
+    listed
+        .get()
+        .forEach(plugin -> distinct.put(plugin.getClass() + " " + plugin.descriptor(), plugin));
+    Plugins all = withBackends(Plugins.of(distinct.values()), backends);
+    for (Map.Entry<String, Provider<Transport>> each : transports.entrySet()) {
+      if (!all.has(Kind.TRANSPORT, each.getKey())) {
+        all =
+            all.with(
+                Installed.builtIn(new BoundTransport(each.getKey(), each.getValue()))
+                    .named(each.getKey()));
+      }
+    }
+    if (all.all(Kind.CONSENSUS).isEmpty() && consensus.isPresent()) {
+      all =
+          all.with(
+              Installed.builtIn(
+                  new BoundConsensus(consensus.get(), stoppedMember.orElse(_ -> true))));
+    }
+    if (all.all(Kind.AUTH).isEmpty() && (access.isPresent() || authenticator.isPresent())) {
+      all = all.with(Installed.builtIn(new BoundAccess(access, authenticator)));
+    }
+    if (all.all(Kind.TLS).isEmpty() && tls.isPresent()) {
+      all = all.with(Installed.builtIn(new BoundTls(tls.get())));
+    }
+    return all;
+  }
+
+  /** Adds the backends whose names no plugin has. */
+  static Plugins withBackends(Plugins plugins, Map<String, Provider<StorageBackend>> backends) {
+    Plugins all = plugins;
+    for (Map.Entry<String, Provider<StorageBackend>> each : backends.entrySet()) {
+      if (!all.has(Kind.STORAGE, each.getKey())) {
+        all = all.with(Installed.builtIn(each.getValue().get()).named(each.getKey()));
+      }
+    }
+    return all;
+  }
+
+  /** Whether the component has bound this transport, which then chooses its own addresses. */
+  static boolean isBound(Plugin plugin) {
+    return plugin instanceof BoundTransport;
+  }
+
+  private static PluginDescriptor describe(Kind kind, String... capabilities) {
+    return PluginDescriptor.of(
+        "custom", kind, PluginDescriptor.SPI_VERSION, "bound by a Dagger module", capabilities);
+  }
+
+  private record BoundTransport(String name, Provider<Transport> part) implements TransportPlugin {
+    @Override
+    public PluginDescriptor descriptor() {
+      return name.equals(CLIENT_TRANSPORT)
+          ? describe(Kind.TRANSPORT, CLIENT_URLS)
+          : describe(Kind.TRANSPORT);
+    }
+
+    @Override
+    public Transport create(PluginContext context) {
+      return part.get();
+    }
+  }
+
+  private record BoundConsensus(Lazy<Consensus> part, StoppedMember stoppedMember)
+      implements ConsensusPlugin {
+    @Override
+    public PluginDescriptor descriptor() {
+      return describe(Kind.CONSENSUS);
+    }
+
+    @Override
+    public Consensus create(PluginContext context, ConsensusOptions options) {
+      return part.get();
+    }
+  }
+
+  private record BoundAccess(
+      Optional<Lazy<AccessControl>> control, Optional<Lazy<Authenticator>> authenticator)
+      implements AccessPlugin {
+    @Override
+    public PluginDescriptor descriptor() {
+      return describe(Kind.AUTH);
+    }
+
+    @Override
+    public Parts create(PluginContext context) {
+      return new Parts(
+          control.map(Lazy::get).orElseGet(AccessControl::open),
+          authenticator.map(Lazy::get).orElse(Authenticator.ANONYMOUS));
+    }
+  }
+
+  private record BoundTls(Lazy<TlsProvider> part) implements TlsPlugin {
+    @Override
+    public PluginDescriptor descriptor() {
+      return describe(Kind.TLS);
+    }
+
+    @Override
+    public TlsProvider create(PluginContext context) {
+      return part.get();
+    }
+  }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.spi.plugin.Plugin;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The plugins that a server is built of.
+ *
+ * <p>A distribution names its implementation in {@code
+ * META-INF/services/io.cairn.distribution.Distribution}. The server, {@code cairnutl} and {@link
+ * EmbeddedServer} then use it.
+ */
+@FunctionalInterface
+public interface Distribution {
+  /** The plugins, usually from a Dagger component that lists their modules. */
+  Set<Plugin> plugins();
+
+  /** The first distribution on the class path. Without one, all plugins on the class path. */
+  static Distribution installed() {
+    ClassLoader classes = Distribution.class.getClassLoader();
+    return ServiceLoader.load(Distribution.class, classes)
+        .findFirst()
+        .orElse(() -> Set.copyOf(Plugins.find(classes)));
+  }
+
+  /** This distribution with more plugins. */
+  default Distribution with(Plugin... more) {
+    return () -> Stream.concat(plugins().stream(), Stream.of(more)).collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.plugins.DropIns;
+import io.cairn.distribution.plugins.Installed;
+import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.environment.SplitMixRng;
+import io.cairn.spi.auth.AccessControl;
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.auth.Authenticator;
+import io.cairn.spi.auth.LoginPlugin;
+import io.cairn.spi.auth.PasswordCheck;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.network.NetworkPlugin;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.plugin.ExtensionPlugin;
+import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
+import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.plugin.TlsPlugin;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.tls.TlsProvider;
+import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.spi.transport.Transport;
+import io.cairn.spi.transport.TransportPlugin;
+import jakarta.inject.Inject;
+import jakarta.inject.Provider;
+import jakarta.inject.Singleton;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the parts of one member from its plugins, each when it is first needed, and publishes
+ * their metrics and health checks. Only the thread that starts the member may call it.
+ *
+ * <p>Methods throw {@link PluginException} if a plugin is missing or fails.
+ */
+@Singleton
+final class MemberParts implements PluginContext {
+  private final ServerConfig config;
+  private final Optional<Plugins> loaded;
+  private final BoundParts bound;
+  private final Provider<ConsensusOptions> consensusOptions;
+  private final PluginRegistry registry = new PluginRegistry();
+  private final MetricRegistry metrics;
+  private final List<Object> services;
+
+  /** The parts by kind. The value is null while the plugins of a kind create their parts. */
+  private final Map<Kind, @Nullable List<?>> created = new EnumMap<>(Kind.class);
+
+  private @Nullable Configuration settings;
+
+  @Inject
+  MemberParts(
+      ServerConfig config,
+      Optional<Plugins> loaded,
+      BoundParts bound,
+      Provider<ConsensusOptions> consensusOptions,
+      MetricRegistry metrics,
+      EventLog log,
+      Scheduler scheduler,
+      TimeSource time,
+      Disk disk,
+      ProcessExit exit,
+      ClientMemory memory,
+      RequestTracer tracer) {
+    this.config = config;
+    this.loaded = loaded;
+    this.bound = bound;
+    this.consensusOptions = consensusOptions;
+    this.metrics = metrics;
+    this.services = List.of(registry, metrics, log, scheduler, time, disk, exit, memory, tracer);
+  }
+
+  @Override
+  public Configuration settings() {
+    if (settings == null) {
+      Configuration values = config.values();
+      settings =
+          loaded.isPresent()
+              ? values
+              : values.forPlugins(bound.plugins().withDropIns(values.path(DropIns.OPTION)));
+    }
+    return settings;
+  }
+
+  Plugins plugins() {
+    return settings().plugins();
+  }
+
+  /** The plugin that the option names, or the default. */
+  Installed chosen(Choice choice) {
+    return plugins()
+        .choose(
+            choice, settings().isGiven(choice.option()) ? settings().text(choice.option()) : "");
+  }
+
+  @Override
+  public long heapBytes() {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    return config.memoryBytes() == 0 ? heapBytes : Math.min(heapBytes, config.memoryBytes() / 2);
+  }
+
+  @Override
+  public <T> List<T> all(Class<T> type) {
+    List<?> found;
+    if (type == Rng.class) {
+      found = List.of(SplitMixRng.unpredictable()); // A generator belongs to one part.
+    } else if (type == TlsProvider.class) {
+      found = parts(Kind.TLS, TlsPlugin.class, tls -> Optional.of(tls.create(this)));
+    } else if (type == PasswordCheck.class) {
+      found = parts(Kind.LOGIN, LoginPlugin.class, login -> login.create(this));
+    } else if (type == AccessControl.class) {
+      found = List.of(access().control());
+    } else if (type == Authenticator.class) {
+      found = List.of(access().authenticator());
+    } else if (type == PeerNetwork.class) {
+      found = List.of(network());
+    } else if (type == Consensus.class) {
+      found = List.of(consensus());
+    } else if (services.stream().anyMatch(type::isInstance)) {
+      found = services;
+    } else {
+      found = parts(Kind.EXTENSION, ExtensionPlugin.class, extension -> extension.create(this));
+    }
+    return found.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  TlsProvider tls() {
+    return find(TlsProvider.class).orElse(TlsProvider.NONE);
+  }
+
+  /** Without an access plugin, every caller may do everything. */
+  AccessPlugin.Parts access() {
+    return parts(Kind.AUTH, AccessPlugin.class, access -> Optional.of(access.create(this))).stream()
+        .findFirst()
+        .orElseGet(() -> new AccessPlugin.Parts(AccessControl.open(), Authenticator.ANONYMOUS));
+  }
+
+  MemberNetwork network() {
+    return parts(
+            Kind.NETWORK,
+            NetworkPlugin.class,
+            network -> Optional.of(network.create(this, networkOptions())))
+        .stream()
+        .findFirst()
+        .orElseThrow(() -> new PluginException("this distribution has no peer network"));
+  }
+
+  private NetworkPlugin.Options networkOptions() {
+    List<String> advertised = config.cluster().origin().advertisedPeerUrls();
+    return new NetworkPlugin.Options(
+        advertised,
+        config.cluster().dialsFromAdvertisedAddress() ? LocalAddress.of(advertised) : null,
+        config.listen().transport().requestBytesMax(),
+        config.cluster().electionMillis(),
+        DescriptorPlan.ofThisProcess().peers());
+  }
+
+  /** The consensus engine. The member's directory must be open. */
+  Consensus consensus() {
+    return once(
+            Kind.CONSENSUS,
+            () ->
+                create(
+                        chosen(Choice.CONSENSUS),
+                        ConsensusPlugin.class,
+                        engine -> Optional.of(engine.create(this, consensusOptions.get())))
+                    .stream()
+                    .toList())
+        .getFirst();
+  }
+
+  /** Configures the storage backend. Call this once. */
+  StorageBackend backend() {
+    return create(
+            chosen(Choice.BACKEND),
+            StorageBackend.class,
+            backend -> Optional.of(backend.configure(this)))
+        .orElseThrow();
+  }
+
+  /** Creates a transport. Call this once for each. */
+  Transport transport(Installed plugin) {
+    return create(plugin, TransportPlugin.class, transport -> Optional.of(transport.create(this)))
+        .orElseThrow();
+  }
+
+  private <P, T> List<T> parts(Kind kind, Class<P> type, Function<P, Optional<T>> creation) {
+    return once(
+        kind,
+        () ->
+            plugins().all(kind).stream()
+                .flatMap(each -> create(each, type, creation).stream())
+                .toList());
+  }
+
+  @SuppressWarnings("unchecked") // Each kind has one type of part.
+  private <T> List<T> once(Kind kind, Supplier<List<T>> creation) {
+    if (!created.containsKey(kind)) {
+      created.put(kind, null);
+      created.put(kind, creation.get());
+    }
+    // A plugin that asks for parts of its own kind gets none, because they do not exist yet.
+    return (List<T>) Objects.requireNonNullElse(created.get(kind), List.of());
+  }
+
+  private <P, T> Optional<T> create(
+      Installed plugin, Class<P> type, Function<P, Optional<T>> creation) {
+    Optional<T> part;
+    try {
+      part = creation.apply(type.cast(plugin.plugin()));
+    } catch (PluginException | ConsensusException | StorageException e) {
+      throw e;
+    } catch (RuntimeException | LinkageError e) {
+      throw new PluginException(plugin + " cannot start", e);
+    }
+    if (part.isPresent()) {
+      registry.add(plugin.entry());
+      if (part.get() instanceof AccessPlugin.Parts(AccessControl control, Authenticator logins)) {
+        Stream.of(control, logins).distinct().forEach(each -> publish(plugin, each));
+      } else {
+        publish(plugin, part.get());
+      }
+    }
+    return part;
+  }
+
+  private void publish(Installed plugin, Object part) {
+    metrics.add(part);
+    if (part instanceof HealthCheck check) {
+      registry.addCheck(plugin.name(), check);
+    }
+  }
+
+  /** Logs the drop-in jars. */
+  void logDropIns() {
+    for (Installed plugin : plugins().all()) {
+      if (plugin.isDropIn()) {
+        log()
+            .info(
+                "loaded a plugin",
+                field("name", plugin.name()),
+                field("kind", plugin.kind().name()),
+                field("jar", plugin.source()));
+      }
+    }
+    for (Path jar : plugins().libraries()) {
+      log()
+          .info(
+              "this jar lists no plugin in META-INF/services and serves only as a library",
+              field("jar", jar.toString()));
+    }
+  }
+
+  /** Logs which plugins run. The others are not chosen, or their options do not enable them. */
+  void logRunning() {
+    List<PluginRegistry.Entry> running = registry.running();
+    Map<Boolean, List<String>> names =
+        plugins().all().stream()
+            .filter(each -> !(each.plugin() instanceof DropIns))
+            .collect(
+                Collectors.partitioningBy(
+                    each -> running.contains(each.entry()),
+                    Collectors.mapping(Installed::name, Collectors.toList())));
+    log()
+        .info(
+            "started plugins",
+            field("running", String.valueOf(names.get(true))),
+            field("not-chosen-or-not-enabled", String.valueOf(names.get(false))));
+  }
+}

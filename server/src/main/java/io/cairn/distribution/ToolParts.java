@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import io.cairn.cli.BackendSource;
+import io.cairn.cli.ToolException;
+import io.cairn.distribution.config.ConfigException;
+import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.plugins.Installed;
+import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.environment.JsonEventLog;
+import io.cairn.environment.SystemTime;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
+import io.cairn.spi.storage.StorageBackend;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The plugins of {@code cairnutl}. They read their options from the environment. */
+final class ToolParts implements BackendSource {
+  /** The kinds of plugins that only a server runs. */
+  private static final Set<Kind> UNUSED =
+      Set.of(Kind.AUTH, Kind.TLS, Kind.TRANSPORT, Kind.LOGIN, Kind.EXTENSION);
+
+  private final Function<Optional<Path>, Plugins> plugins;
+  private final Map<String, String> environment;
+
+  ToolParts(Function<Optional<Path>, Plugins> plugins, Map<String, String> environment) {
+    this.plugins = plugins;
+    this.environment = environment;
+  }
+
+  /**
+   * Reads the server's flags, and the variables of plugins' options. Other variables are ignored,
+   * because a tool often runs in the environment of a server with other settings.
+   */
+  Configuration configure(List<String> flags, Optional<Path> pluginsDir) throws ToolException {
+    try {
+      Plugins installed = plugins.apply(pluginsDir);
+      Map<String, String> variables = new HashMap<>(environment);
+      variables
+          .keySet()
+          .retainAll(
+              installed.all().stream()
+                  .filter(plugin -> !UNUSED.contains(plugin.kind()))
+                  .flatMap(plugin -> plugin.options().stream())
+                  .map(Option::variable)
+                  .toList());
+      return Configuration.read(flags, variables, _ -> installed);
+    } catch (PluginException | ConfigException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public StorageBackend require(String name, Optional<Path> pluginsDir) throws ToolException {
+    Configuration settings = configure(List.of(), pluginsDir);
+    EventLog log =
+        new JsonEventLog(
+            List.of(new FileOutputStream(FileDescriptor.err)),
+            EventLog.Level.WARN,
+            JsonEventLog.Form.CONSOLE);
+    try {
+      StorageBackend backend =
+          (StorageBackend) settings.plugins().choose(Choice.BACKEND, name).plugin();
+      return backend.configure(PluginContext.of(settings, log, new SystemTime()));
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public List<Listed> plugins(Optional<Path> pluginsDir) throws ToolException {
+    Plugins installed = configure(List.of(), pluginsDir).plugins();
+    List<Installed> defaults =
+        Stream.of(Choice.values()).flatMap(choice -> installed.standard(choice).stream()).toList();
+    return installed.all().stream()
+        .map(each -> new Listed(each.entry(), each.options(), defaults.contains(each)))
+        .toList();
+  }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.plugins;
+
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
+
+/** The kinds of plugins of which an option chooses one. */
+public enum Choice {
+  /** The storage backend. */
+  BACKEND("backend", Kind.STORAGE, "storage backend"),
+  /** The consensus engine. */
+  CONSENSUS("consensus", Kind.CONSENSUS, "consensus engine"),
+  /** The transport on the client URLs. */
+  TRANSPORT("transport", Kind.TRANSPORT, "transport for etcd's API");
+
+  private final String option;
+  private final Kind kind;
+  private final String noun;
+
+  Choice(String option, Kind kind, String noun) {
+    this.option = option;
+    this.kind = kind;
+    this.noun = noun;
+  }
+
+  /** The name of the option. */
+  public String option() {
+    return option;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  /** What messages call such a plugin. */
+  public String noun() {
+    return noun;
+  }
+}

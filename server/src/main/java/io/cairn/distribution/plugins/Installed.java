@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.plugins;
+
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.auth.LoginPlugin;
+import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.network.NetworkPlugin;
+import io.cairn.spi.plugin.ExtensionPlugin;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
+import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.plugin.TlsPlugin;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.transport.TransportPlugin;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A plugin that has passed its checks.
+ *
+ * @param name the name by which options choose it
+ * @param source its jar, or its class if it is not in a jar
+ * @param isDropIn whether an operator has added it
+ */
+public record Installed(
+    String name,
+    Plugin plugin,
+    PluginDescriptor descriptor,
+    List<Option> options,
+    String source,
+    boolean isDropIn) {
+  private static final Map<Kind, Class<? extends Plugin>> INTERFACES =
+      Map.of(
+          Kind.STORAGE, StorageBackend.class,
+          Kind.CONSENSUS, ConsensusPlugin.class,
+          Kind.AUTH, AccessPlugin.class,
+          Kind.TRANSPORT, TransportPlugin.class,
+          Kind.LOGIN, LoginPlugin.class,
+          Kind.TLS, TlsPlugin.class,
+          Kind.NETWORK, NetworkPlugin.class,
+          Kind.EXTENSION, ExtensionPlugin.class);
+
+  /** Checks a plugin of the distribution. */
+  public static Installed builtIn(Plugin plugin) {
+    Path jar = jarOf(plugin.getClass());
+    return of(plugin, jar == null ? plugin.getClass().getName() : jar.toString(), false);
+  }
+
+  static Installed of(Plugin plugin, String source, boolean isDropIn) {
+    PluginDescriptor descriptor;
+    List<Option> options;
+    try {
+      descriptor = Objects.requireNonNull(plugin.descriptor(), "its descriptor is null");
+      options = List.copyOf(plugin.options());
+    } catch (RuntimeException | LinkageError e) {
+      // A plugin compiled against another version of the SPI can fail here with any error.
+      throw new PluginException(
+          "the plugin '%s' in '%s' cannot describe itself"
+              .formatted(plugin.getClass().getName(), source),
+          e);
+    }
+    Installed installed =
+        new Installed(descriptor.name(), plugin, descriptor, options, source, isDropIn);
+    if (descriptor.spiVersion() != PluginDescriptor.SPI_VERSION) {
+      throw new PluginException(
+          "%s is made for version %d of the plugin interface, but this server has version %d; use a build for this server"
+              .formatted(installed, descriptor.spiVersion(), PluginDescriptor.SPI_VERSION));
+    }
+    Class<? extends Plugin> required = INTERFACES.getOrDefault(descriptor.kind(), Plugin.class);
+    if (!required.isInstance(plugin)) {
+      throw new PluginException(
+          "%s has the kind %s, but does not implement %s"
+              .formatted(installed, descriptor.kind(), required.getName()));
+    }
+    return installed;
+  }
+
+  /**
+   * The jar of a class, or null. This locates a resource: for a class from the ahead-of-time cache,
+   * the code source is where the jar was when the cache was built.
+   */
+  static @Nullable Path jarOf(Class<?> type) {
+    String url =
+        String.valueOf(type.getResource("/" + type.getName().replace('.', '/') + ".class"));
+    return url.startsWith("jar:file:")
+        ? Path.of(URI.create(url.substring("jar:".length(), url.indexOf("!/"))))
+        : null;
+  }
+
+  /** This plugin under another name. */
+  public Installed named(String other) {
+    return new Installed(other, plugin, descriptor, options, source, isDropIn);
+  }
+
+  /** The plugin's kind. */
+  public Kind kind() {
+    return descriptor.kind();
+  }
+
+  /** The description for operators. It omits directories, because clients may read it. */
+  public PluginRegistry.Entry entry() {
+    return new PluginRegistry.Entry(
+        descriptor,
+        source.substring(source.lastIndexOf('/') + 1),
+        Objects.requireNonNullElse(plugin.getClass().getPackage().getImplementationVersion(), ""));
+  }
+
+  /** Names the plugin and its jar, for messages. */
+  @Override
+  public String toString() {
+    return "the plugin '" + name + "' in '" + source + "'";
+  }
+}

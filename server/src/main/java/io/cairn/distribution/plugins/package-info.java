@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The installed plugins: those that a distribution lists, and those in drop-in jars.
+ *
+ * <p>This package checks plugins and chooses among them. It must not create their parts. Start
+ * reading at {@link io.cairn.distribution.plugins.Plugins}.
+ */
+@NullMarked
+package io.cairn.distribution.plugins;
+
+import org.jspecify.annotations.NullMarked;

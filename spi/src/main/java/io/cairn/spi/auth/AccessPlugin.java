@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.auth;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+
+/** A plugin of the kind {@code AUTH}. A server has at most one; without one, all is permitted. */
+@ThreadSafe
+public interface AccessPlugin extends Plugin {
+  /** The two parts of access control. */
+  record Parts(AccessControl control, Authenticator authenticator) {}
+
+  /** Creates the parts. The context offers the {@link PasswordCheck} of each login plugin. */
+  Parts create(PluginContext context);
+}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.auth;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+import java.util.Optional;
+
+/** A plugin of the kind {@code LOGIN}. All login plugins of a server run side by side. */
+@ThreadSafe
+public interface LoginPlugin extends Plugin {
+  /** Creates the check; empty if this plugin's options switch it off. */
+  Optional<PasswordCheck> create(PluginContext context);
+}

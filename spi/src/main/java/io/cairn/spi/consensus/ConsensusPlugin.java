@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.consensus;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+
+/** A plugin of the kind {@code CONSENSUS}. A server runs the one that {@code --consensus} names. */
+@ThreadSafe
+public interface ConsensusPlugin extends Plugin {
+  /** Creates the engine without starting it. */
+  Consensus create(PluginContext context, ConsensusOptions options);
+
+  /** Inspects this engine's files. By default, every member is assumed to have met others. */
+  default StoppedMember stoppedMember() {
+    return _ -> true;
+  }
+
+  /**
+   * Creates the log of a member that was restored from a backup, and whose state is at {@code
+   * point}. The log is durable when this method returns.
+   *
+   * @param context offers the options, the {@code EventLog} and the {@code Disk} of the data
+   *     directory
+   * @throws IllegalStateException if this engine cannot begin from a backup, which is the default
+   */
+  default void beginLog(PluginContext context, ConsensusOptions options, AppliedPoint point) {
+    throw new IllegalStateException(
+        "the consensus engine '" + descriptor().name() + "' cannot begin from a backup");
+  }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.network;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.tls.ListenAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** A peer network that a server starts and stops. One thread calls these methods, in order. */
+@ThreadSafe
+public interface MemberNetwork extends PeerNetwork {
+  /**
+   * Binds the peer addresses. {@link #ask} works from now on.
+   *
+   * @return the addresses bound, with the actual port where 0 was requested
+   * @throws IOException naming the address or the file that cannot be used; nothing is bound then
+   */
+  List<InetSocketAddress> bindSecured(List<ListenAddress> addresses) throws IOException;
+
+  /**
+   * Requires the certificates of other members to be valid for {@code name} instead of the host in
+   * their URLs. The server calls this if the hosts come from a source that could be forged.
+   */
+  void expectCertificatesFor(String name);
+
+  /** Accepts connections of other members and connects to them, with this identity. */
+  void start(long clusterId, long memberId, long incarnation, long boot);
+
+  /** Closes all connections and releases the addresses. The network may not have been started. */
+  void stop();
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.plugin;
+
+import io.cairn.spi.environment.ThreadSafe;
+import java.util.List;
+
+/** Reports the problems of a part. The server calls it if a plugin's part implements it (P9). */
+@ThreadSafe
+public interface HealthCheck {
+  /** The current problems; empty if all is well. This method must not block. */
+  List<Problem> problems();
+
+  /** The consequence of a problem. */
+  enum Severity {
+    /** The member serves its clients, but an operator should act. */
+    WARNING,
+    /** The member cannot serve its clients, and reports that it is not ready. */
+    FAILURE
+  }
+
+  /**
+   * One problem. Clients without a login may read it, so it must not contain a secret.
+   *
+   * @param what a sentence that says what happened
+   * @param remedy a sentence that says what to do
+   */
+  record Problem(Severity severity, String what, String remedy) {}
+}

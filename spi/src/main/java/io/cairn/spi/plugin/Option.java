@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.plugin;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * An option of the server. It is a flag, an environment variable, a key of the configuration file
+ * and an entry of the help (P7).
+ *
+ * @param name the name, without leading hyphens
+ * @param type the type of the value, which the server checks
+ * @param defaultValue the value if the option is not set, as an operator would write it
+ * @param help one line for the operator
+ * @param secret whether the value must not appear in the log
+ * @param ignoredBecause why the option is accepted but has no effect; empty if it has an effect
+ */
+public record Option(
+    String name,
+    Type type,
+    String defaultValue,
+    String help,
+    boolean secret,
+    String ignoredBecause) {
+  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*");
+
+  /** The type of an option's value. */
+  public enum Type {
+    /** Any string. */
+    TEXT,
+    /** True or false; a flag without a value means true. */
+    BOOL,
+    /** An integer that is not negative. */
+    UNSIGNED,
+    /** An integer. */
+    SIGNED,
+    /** A duration in Go's syntax, such as {@code 1h30m}. */
+    DURATION,
+    /** URLs, separated by commas. */
+    URLS,
+    /** Words, separated by commas. */
+    WORDS
+  }
+
+  /** Checks the name. */
+  public Option {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "an option's name consists of lower-case letters, digits and hyphens, not '"
+              + name
+              + "'");
+    }
+  }
+
+  /** An option that has an effect and is not secret. */
+  public static Option of(String name, Type type, String defaultValue, String help) {
+    return new Option(name, type, defaultValue, help, false, "");
+  }
+
+  /** A string that is empty by default. */
+  public static Option text(String name, String help) {
+    return of(name, Type.TEXT, "", help);
+  }
+
+  /** A switch that is off by default. */
+  public static Option flag(String name, String help) {
+    return of(name, Type.BOOL, "false", help);
+  }
+
+  /** An integer that is not negative. */
+  public static Option number(String name, long defaultValue, String help) {
+    return of(name, Type.UNSIGNED, Long.toString(defaultValue), help);
+  }
+
+  /** This option with a value that is hidden in the log. */
+  public Option asSecret() {
+    return new Option(name, type, defaultValue, help, true, ignoredBecause);
+  }
+
+  /** This option without an effect. The server logs {@code reason} if the option is set. */
+  public Option ignored(String reason) {
+    return new Option(name, type, defaultValue, help, secret, reason);
+  }
+
+  /** The environment variable that sets this option. */
+  public String variable() {
+    return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.plugin;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.tls.ListenAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The values of the options of the server and of all its plugins.
+ *
+ * <p>Methods throw {@link IllegalArgumentException} for a name that is not declared.
+ */
+@ThreadSafe
+public interface Settings {
+  /** Whether the server or one of its plugins declares this option. */
+  boolean isDeclared(String name);
+
+  /** Whether the operator has set this option. */
+  boolean isGiven(String name);
+
+  /** Whether the values come from a configuration file, in which etcd accepts more. */
+  boolean isFromFile();
+
+  /** The value of an option of any type. */
+  String text(String name);
+
+  /** The value of a switch. */
+  default boolean isTrue(String name) {
+    return text(name).equals("true");
+  }
+
+  /** The value of an integer. */
+  default long number(String name) {
+    return Long.parseLong(text(name));
+  }
+
+  /** The value of a duration, in nanoseconds. */
+  default long nanos(String name) {
+    return parseNanos(text(name));
+  }
+
+  /** Parses a duration in Go's syntax that is part of a value. */
+  long parseNanos(String duration);
+
+  /** The parts of a value that is separated by commas. */
+  default List<String> words(String name) {
+    return text(name).isEmpty()
+        ? List.of()
+        : Stream.of(text(name).split(",", -1)).map(String::strip).toList();
+  }
+
+  /** The file that an option names, unless its value is empty. */
+  default Optional<Path> path(String name) {
+    return Optional.of(text(name)).filter(text -> !text.isEmpty()).map(Path::of);
+  }
+
+  /**
+   * The addresses on which to listen for a list of URLs. Two URLs that differ only in {@code http}
+   * and {@code https} are one address that accepts both.
+   */
+  List<ListenAddress> addresses(String name);
+
+  /** The member's data directory, which may not exist yet. */
+  Path dataDirectory();
+
+  /** Has the server log a warning with one field. Call it from {@link Plugin#check}. */
+  void warn(String message, String field, String value);
+}

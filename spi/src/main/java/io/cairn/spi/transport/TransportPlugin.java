@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.transport;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.tls.ListenAddress;
+import java.util.List;
+
+/**
+ * A plugin of the kind {@code TRANSPORT}.
+ *
+ * <p>Of the transports that offer {@link #CLIENT_URLS}, the server starts the one that {@code
+ * --transport} names. It also starts every other transport that has {@link #addresses}.
+ */
+@ThreadSafe
+public interface TransportPlugin extends Plugin {
+  /** The capability of serving etcd's API on the addresses of {@code --listen-client-urls}. */
+  String CLIENT_URLS = "client-urls";
+
+  /** The addresses that this plugin's options name. Without any, the transport does not start. */
+  default List<ListenAddress> addresses(Settings settings) {
+    return List.of();
+  }
+
+  /** Creates the transport without starting it. */
+  Transport create(PluginContext context);
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli;
+
+import io.cairn.spi.plugin.PluginDescriptor;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code cairnutl plugins}: lists the plugins of this distribution and its drop-ins. */
+final class PluginsCommand implements Cairnutl.Command {
+  private final BackendSource source;
+
+  private PluginsCommand(BackendSource source) {
+    this.source = source;
+  }
+
+  static CommandSpec specification(BackendSource source) {
+    CommandSpec plugins =
+        CommandSpec.wrapWithoutInspection(new PluginsCommand(source))
+            .addOption(SharedOptions.pluginsDir());
+    plugins.usageMessage().description("Lists the installed plugins with their jars and options.");
+    return plugins;
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    for (BackendSource.Listed plugin :
+        source.plugins(SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR))) {
+      PluginDescriptor descriptor = plugin.entry().descriptor();
+      terminal
+          .out()
+          .printf(
+              "%-10s %-20s %s%n",
+              descriptor.kind().name().toLowerCase(Locale.ROOT),
+              descriptor.name() + (plugin.isDefault() ? " (default)" : ""),
+              descriptor.summary());
+      detail(terminal, "from", List.of(plugin.entry().source()));
+      detail(terminal, "offers", descriptor.capabilities());
+      detail(
+          terminal,
+          "options",
+          plugin.options().stream().map(option -> "--" + option.name()).toList());
+    }
+  }
+
+  private static void detail(Terminal terminal, String label, List<String> values) {
+    int perLine = 3;
+    for (int i = 0; i < values.size(); i += perLine) {
+      terminal
+          .out()
+          .printf(
+              "%11s%-8s %s%n",
+              "",
+              i == 0 ? label : "",
+              String.join(" ", values.subList(i, Math.min(values.size(), i + perLine))));
+    }
+  }
+}

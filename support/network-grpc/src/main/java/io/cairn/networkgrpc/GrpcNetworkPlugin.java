@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.networkgrpc;
+
+import io.cairn.http2.PeerPages;
+import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.network.NetworkPlugin;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.tls.TlsProvider;
+import java.net.InetAddress;
+
+/** Connects the members by gRPC. */
+public final class GrpcNetworkPlugin implements NetworkPlugin {
+  /** The space in a message in addition to the largest request, for the envelope of an entry. */
+  private static final int ENVELOPE_BYTES = 4 << 20;
+
+  /**
+   * The minimum size limit for messages, regardless of this member's request limit. Peers may have
+   * another limit, for example during a rolling change, and the log and the store keep data written
+   * under an earlier limit. A log entry has at most 14 MiB.
+   */
+  public static final int MESSAGE_BYTES_MIN = 18 << 20;
+
+  @Override
+  public PluginDescriptor descriptor() {
+    return PluginDescriptor.of(
+        "peer-grpc",
+        PluginDescriptor.Kind.NETWORK,
+        PluginDescriptor.SPI_VERSION,
+        "connections between members over gRPC");
+  }
+
+  @Override
+  public MemberNetwork create(PluginContext context, Options options) {
+    PeerNetworkOptions standard =
+        PeerNetworkOptions.standard(
+                options.advertisedUrls(),
+                options.requestBytesMax() + ENVELOPE_BYTES,
+                options.electionMillis())
+            .withMessagesUpTo(MESSAGE_BYTES_MIN)
+            .withConnectionsMax(options.connectionsMax());
+    InetAddress local = options.localAddress();
+    return new GrpcPeerNetwork(
+        local == null ? standard : standard.withLocalAddress(local),
+        context.scheduler(),
+        context.time(),
+        context.get(Rng.class),
+        context.log(),
+        context.get(ProcessExit.class),
+        context.find(TlsProvider.class),
+        context.find(PeerPages.class));
+  }
+}

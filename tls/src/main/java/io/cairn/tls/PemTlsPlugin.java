@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.plugin.TlsPlugin;
+import io.cairn.spi.tls.TlsProvider;
+import java.util.List;
+
+/** TLS from PEM files, with etcd's options. */
+public final class PemTlsPlugin implements TlsPlugin {
+  private static final String OWN_CALLS =
+      "this member never connects to itself, as etcd's gateway does";
+
+  @Override
+  public PluginDescriptor descriptor() {
+    return PluginDescriptor.of(
+        "tls",
+        PluginDescriptor.Kind.TLS,
+        PluginDescriptor.SPI_VERSION,
+        "TLS for clients and peers, from PEM files");
+  }
+
+  @Override
+  public List<Option> options() {
+    return List.of(
+        Option.text("cert-file", "Certificate that the member presents to clients."),
+        Option.text("key-file", "Key of --cert-file."),
+        Option.text("key-password-file", "File with the password of an encrypted --key-file."),
+        Option.flag("client-cert-auth", "Require client certificates."),
+        Option.text("trusted-ca-file", "CAs that sign client certificates."),
+        Option.text("client-crl-file", "List of revoked client certificates."),
+        Option.text("client-cert-allowed-cn", "Common names allowed in client certificates."),
+        Option.text("client-cert-allowed-hostname", "Host names allowed in client certificates."),
+        Option.flag("auto-tls", "Encrypt client connections with a generated certificate."),
+        Option.text("client-cert-file", "Certificate for connections to client URLs.")
+            .ignored(OWN_CALLS),
+        Option.text("client-key-file", "Key of --client-cert-file.").ignored(OWN_CALLS),
+        Option.text("peer-cert-file", "Certificate that the member presents to peers."),
+        Option.text("peer-key-file", "Key of --peer-cert-file."),
+        Option.text("peer-key-password-file", "File with the password of encrypted peer keys."),
+        Option.flag("peer-client-cert-auth", "Require peer certificates."),
+        Option.text("peer-client-cert-file", "Certificate for outgoing connections to peers."),
+        Option.text("peer-client-key-file", "Key of --peer-client-cert-file."),
+        Option.text("peer-trusted-ca-file", "CAs that sign peer certificates."),
+        Option.text("peer-crl-file", "List of revoked peer certificates."),
+        Option.text("peer-cert-allowed-cn", "Common names allowed in peer certificates."),
+        Option.text("peer-cert-allowed-hostname", "Host names allowed in peer certificates."),
+        Option.flag(
+            "peer-skip-client-san-verification",
+            "Accept peers at addresses that their certificates do not name."),
+        Option.flag("peer-auto-tls", "Encrypt peer connections with a generated certificate."),
+        Option.number(
+            "self-signed-cert-validity", 1, "Years for which generated certificates are valid."),
+        Option.of("cipher-suites", Option.Type.WORDS, "", "Permitted cipher suites."),
+        Option.of(
+            "tls-min-version", Option.Type.TEXT, "TLS1.2", "Oldest version: TLS1.2 or TLS1.3."),
+        Option.text("tls-max-version", "Newest version: TLS1.2 or TLS1.3."));
+  }
+
+  @Override
+  public void check(Settings settings) {
+    new TlsResolver(settings).check();
+  }
+
+  @Override
+  public TlsProvider create(PluginContext context) {
+    return new PemTlsProvider(resolve(context.settings()), context.scheduler(), context.log());
+  }
+
+  /** The typed values of this plugin's options. */
+  public static TlsOptions resolve(Settings settings) {
+    return new TlsResolver(settings).resolve();
+  }
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import io.cairn.spi.plugin.Settings;
+import io.cairn.tls.TlsOptions.Checks;
+import io.cairn.tls.TlsOptions.Credentials;
+import io.cairn.tls.TlsOptions.Port;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Resolves the options of {@link PemTlsPlugin}. */
+final class TlsResolver {
+  private static final int DAYS_PER_YEAR = 365;
+
+  /** Certificates cannot name a time after the year 9999. */
+  private static final int YEARS_MAX = 1000;
+
+  private static final Pattern TLS_SCHEME = Pattern.compile("(?i)\\b(https|unixs):");
+
+  private static final List<String> CLIENT_URLS =
+      List.of("listen-client-urls", "listen-client-http-urls", "listen-metrics-urls");
+
+  private final Settings values;
+
+  TlsResolver(Settings values) {
+    this.values = values;
+  }
+
+  /** Throws one exception that names every error. */
+  void check() {
+    List<Runnable> checks = new ArrayList<>(List.of(this::protocols, this::clients, this::peers));
+    for (String option : CLIENT_URLS) {
+      checks.add(() -> checkCertificate(option, ""));
+    }
+    checks.add(() -> checkCertificate("listen-peer-urls", "peer-"));
+    List<String> errors = new ArrayList<>();
+    for (Runnable check : checks) {
+      try {
+        check.run();
+      } catch (IllegalArgumentException e) {
+        errors.add(String.valueOf(e.getMessage()));
+      }
+    }
+    if (!errors.isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", errors));
+    }
+  }
+
+  TlsOptions resolve() {
+    return new TlsOptions(clients(), peers(), protocols());
+  }
+
+  private Protocols protocols() {
+    return Protocols.of(
+        values.text("tls-min-version"),
+        values.text("tls-max-version"),
+        values.words("cipher-suites"));
+  }
+
+  private Port clients() {
+    return hasTls(CLIENT_URLS)
+        ? clientPort()
+        : orIgnored("no client URL uses TLS", this::clientPort);
+  }
+
+  /** With a certificate, the member may have to reach others by TLS whatever its own URLs are. */
+  private Port peers() {
+    return hasTls(List.of("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster"))
+            || values.path("peer-cert-file").isPresent()
+            || values.path("peer-key-file").isPresent()
+        ? peerPort()
+        : orIgnored("no peer URL uses TLS", this::peerPort);
+  }
+
+  /** As in etcd, an error in options that are not used does not prevent the start. */
+  private Port orIgnored(String why, Supplier<Port> port) {
+    try {
+      return port.get();
+    } catch (IllegalArgumentException e) {
+      values.warn(
+          "ignoring invalid options because " + why, "error", String.valueOf(e.getMessage()));
+      return Port.NONE;
+    }
+  }
+
+  private boolean hasTls(List<String> options) {
+    return options.stream()
+        .filter(values::isDeclared)
+        .anyMatch(option -> TLS_SCHEME.matcher(values.text(option)).find());
+  }
+
+  private Port clientPort() {
+    return new Port(
+        own("", "client", "listen-client-urls"),
+        Optional.empty(), // This member is never a client of its own.
+        values.path("trusted-ca-file"),
+        values.path("client-crl-file"),
+        new Checks(
+            values.isTrue("client-cert-auth"),
+            values.words("client-cert-allowed-cn"),
+            values.words("client-cert-allowed-hostname"),
+            false,
+            false));
+  }
+
+  private Port peerPort() {
+    Optional<Credentials> own = own("peer-", "peer", "listen-peer-urls");
+    Optional<Credentials> dialer =
+        files("peer-client-cert-file", "peer-client-key-file", "peer-key-password-file");
+    boolean isGenerated = own.orElse(null) instanceof Credentials.Generated;
+    return new Port(
+        own,
+        dialer.isPresent() ? dialer : own,
+        values.path("peer-trusted-ca-file"),
+        values.path("peer-crl-file"),
+        new Checks(
+            values.isTrue("peer-client-cert-auth"),
+            values.words("peer-cert-allowed-cn"),
+            values.words("peer-cert-allowed-hostname"),
+            !values.isTrue("peer-skip-client-san-verification"),
+            isGenerated));
+  }
+
+  /** The certificate for listening: the operator's, or a generated one. */
+  private Optional<Credentials> own(String prefix, String side, String urls) {
+    Optional<Credentials> given =
+        files(prefix + "cert-file", prefix + "key-file", prefix + "key-password-file");
+    if (!values.isTrue(prefix + "auto-tls")) {
+      return given;
+    }
+    if (given.isPresent()) {
+      values.warn(
+          "ignoring " + side + " auto TLS since certs given", "option", "--" + prefix + "auto-tls");
+      return given;
+    }
+    long years = values.number("self-signed-cert-validity");
+    if (years == 0 && !values.isFromFile()) {
+      throw new IllegalArgumentException(
+          "--self-signed-cert-validity must be at least 1 year, not 0");
+    }
+    return Optional.of(
+        new Credentials.Generated(
+            values.dataDirectory().resolve("fixtures").resolve(side),
+            values.addresses(urls).stream()
+                .map(each ->
+                    each.socket().isPresent() ? "localhost" : each.address().getHostString())
+                .distinct()
+                .toList(),
+            Math.clamp(years, 1, YEARS_MAX) * DAYS_PER_YEAR));
+  }
+
+  private Optional<Credentials> files(
+      String certificateOption, String keyOption, String passwordOption) {
+    Optional<Path> certificate = values.path(certificateOption);
+    Optional<Path> key = values.path(keyOption);
+    if (certificate.isPresent() != key.isPresent()) {
+      throw new IllegalArgumentException(
+          "KeyFile and CertFile must both be present[key: %s, cert: %s]; look at --%s and --%s"
+              .formatted(
+                  values.text(keyOption),
+                  values.text(certificateOption),
+                  keyOption,
+                  certificateOption));
+    }
+    return certificate.map(
+        file -> new Credentials.Files(file, key.orElseThrow(), values.path(passwordOption)));
+  }
+
+  /** Checks that the schemes of the URLs in {@code option} agree with having a certificate. */
+  private void checkCertificate(String option, String prefix) {
+    if (!values.isDeclared(option)) {
+      return;
+    }
+    boolean hasCertificate =
+        !values.text(prefix + "cert-file").isEmpty() || values.isTrue(prefix + "auto-tls");
+    for (String url : values.words(option)) {
+      boolean isTls = TLS_SCHEME.matcher(url).lookingAt();
+      if (isTls && !hasCertificate) {
+        throw new IllegalArgumentException(
+            option.equals("listen-metrics-urls")
+                ? "client TLS key/cert (--cert-file, --key-file) must be provided for metrics"
+                    + " secure url "
+                    + url
+                : "TLS key/cert (--%1$scert-file, --%1$skey-file) must be provided for %2$s url %3$s with HTTPS scheme"
+                    .formatted(prefix, prefix.isEmpty() ? "client" : "peer", url));
+      }
+      if (!isTls && hasCertificate) {
+        values.warn(
+            "scheme is http while key and cert files are present; ignoring key and cert files",
+            option,
+            url);
+      }
+    }
+  }
+}
