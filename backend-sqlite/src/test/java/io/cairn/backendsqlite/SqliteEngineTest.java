@@ -303,7 +303,7 @@ final class SqliteEngineTest {
     assertThat(failure(SQLiteErrorCode.SQLITE_NOTADB)).isInstanceOf(StorageException.Damaged.class);
     assertThat(failure(SQLiteErrorCode.SQLITE_IOERR_FSYNC))
         .isInstanceOf(StorageException.Failed.class)
-        .hasMessageContaining("medium");
+        .hasMessageContaining("check the disk");
     assertThat(failure(SQLiteErrorCode.SQLITE_CANTOPEN))
         .isInstanceOf(StorageException.Failed.class);
   }

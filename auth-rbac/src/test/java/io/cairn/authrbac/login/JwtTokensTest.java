@@ -240,7 +240,7 @@ final class JwtTokensTest {
         .hasMessage("ES256 needs a key for EC, not for RSA");
     Path ec = pem("ec.key", "PRIVATE KEY", pairFor("ES384").getPrivate().getEncoded());
     assertThatThrownBy(() -> SigningKey.read("ES256", Optional.empty(), Optional.of(ec)))
-        .hasMessage("ES256 needs a key of the curve P-256, not one of 384 bits");
+        .hasMessage("ES256 needs a key on the curve P-256, not a key of 384 bits");
     assertThatThrownBy(() -> SigningKey.read("RS256", Optional.of(other), Optional.of(rsa)))
         .hasMessage("pub-key does not match priv-key");
     assertThatThrownBy(() -> SigningKey.read("RS256", Optional.empty(), Optional.of(other)))

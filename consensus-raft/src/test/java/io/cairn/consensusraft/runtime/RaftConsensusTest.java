@@ -428,6 +428,6 @@ final class RaftConsensusTest {
     assertThat(transfer)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
-        .withMessageContaining("5 is no voter");
+        .withMessageContaining("5 is not a voter");
   }
 }

@@ -172,7 +172,7 @@ final class RecoveryTest {
     alive = false;
     assertThatThrownBy(() -> world.crash(world.engine().commits()))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("layout 99");
+        .hasMessageContaining("format 99");
   }
 
   private List<String> content() {

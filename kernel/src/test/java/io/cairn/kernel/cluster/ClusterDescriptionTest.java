@@ -27,7 +27,7 @@ final class ClusterDescriptionTest {
   void malformedDescriptionIsRefused() {
     assertThatThrownBy(() -> ClusterDescription.decode(Bytes.EMPTY))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("layout 0");
+        .hasMessageContaining("format 0");
     assertThatThrownBy(() -> ClusterDescription.decode(Bytes.utf8("HTTP/1.1 404 Not Found")))
         .isInstanceOf(IllegalArgumentException.class);
   }
