@@ -10,7 +10,7 @@ import java.util.List;
  * interrupt a commit that works for every engine.
  */
 final class BreakingBatch extends AbstractList<Mutation> {
-  /** The exception of such a batch. */
+  /** The exception that such a batch throws. */
   static final class Broken extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }

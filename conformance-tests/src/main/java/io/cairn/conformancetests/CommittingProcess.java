@@ -16,12 +16,15 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A process that commits until it is killed, or that ends itself right after some barrier, while
- * the engine may still have work in progress. After each barrier it appends the number of the last
- * batch before it to a report, which survives the process.
+ * A process that commits until it is killed, or that exits right after a given barrier, while the
+ * engine may still have work in progress. After each barrier it appends the number of the last
+ * covered batch to a report file.
  */
 final class CommittingProcess {
-  /** Small, so that an engine that writes when its memory is full does so between barriers. */
+  /**
+   * The budget is small, so that an engine that writes when its memory is full does so between
+   * barriers.
+   */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 
   /** The exit code after the last barrier. */
@@ -33,8 +36,8 @@ final class CommittingProcess {
   private CommittingProcess() {}
 
   /**
-   * Arguments: backend, directory, native directory, report, seed, after how many barriers to end
-   * (or 0), and the backend's jars unless it is on the class path.
+   * Arguments: backend, directory, native directory, report, seed, the number of barriers before it
+   * exits (or 0), and the backend's jars unless it is on the class path.
    */
   public static void main(String[] arguments) throws IOException, CannotRunException {
     endWithParentProcess();
@@ -67,7 +70,7 @@ final class CommittingProcess {
     }
   }
 
-  /** Ends the process if the tests are interrupted; otherwise it would commit forever. */
+  /** Exits if the parent process dies. Otherwise this process would commit forever. */
   private static void endWithParentProcess() {
     Optional<ProcessHandle> parent = ProcessHandle.current().parent();
     if (parent.isPresent()) {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The suite on a backend in jars that were passed to the examination. */
+/** Runs the suite on a backend in jars that were passed to the examination. */
 @ExtendWith(Given.class)
 final class GivenStoragePowerCutConformance extends StoragePowerCutConformance {
   private final StorageFixture fixture;

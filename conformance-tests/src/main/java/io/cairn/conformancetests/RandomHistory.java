@@ -21,7 +21,7 @@ final class RandomHistory {
   private final Supplier<StorageEngine> opens;
   private StorageEngine engine;
 
-  /** The states after each batch from the last one that must survive. */
+  /** The state after each batch, starting with the last batch that must survive. */
   private final List<StoredTables> states = new ArrayList<>();
 
   private final List<Kept> kept = new ArrayList<>();
@@ -69,7 +69,9 @@ final class RandomHistory {
       engine.barrier();
       forgetBefore(states.size() - 1);
     } else if (die < 94) {
-      engine.reclaim(); // rarely: an engine may wait a moment for views, and these stay open
+      engine
+          .reclaim(); // Reclaim rarely, because an engine may wait briefly for the views that this
+                      // test keeps open.
     } else if (die < 96) {
       reopen();
     }

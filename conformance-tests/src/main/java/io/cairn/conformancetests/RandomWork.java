@@ -83,7 +83,7 @@ final class RandomWork {
     read(List.of(view), state);
   }
 
-  /** As above from several views of the same state. */
+  /** Reads at random from several views of the same state, and compares the results with it. */
   void read(List<StorageView> views, StoredTables state) {
     Table table = TABLES.get(random.nextInt(TABLES.size()));
     if (random.nextBoolean()) {
@@ -121,7 +121,7 @@ final class RandomWork {
     }
   }
 
-  /** Often an existing key, sometimes any. */
+  /** Returns a key that usually exists. */
   private Bytes present(StoredTables state, Table table) {
     if (random.nextInt(3) > 0 && !state.table(table).isEmpty()) {
       Bytes near = state.table(table).ceilingKey(anyKey(table));

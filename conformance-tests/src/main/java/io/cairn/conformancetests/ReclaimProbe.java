@@ -29,7 +29,7 @@ final class ReclaimProbe {
   private static final double BLOCKED_SHARE = 0.8;
   private static final Duration BETWEEN_OPERATIONS = Duration.ofMillis(1);
 
-  /** The shortest stall that counts if the thread waited for a lock of the JVM. */
+  /** The shortest stall that counts if the thread waited for a JVM lock. */
   private static final Duration WAIT_MIN = Duration.ofMillis(20);
 
   /** The shortest stall that counts otherwise; a native lock looks like a busy machine. */
@@ -66,7 +66,7 @@ final class ReclaimProbe {
       List<Operation> operations = workUntilEnd(Thread.ofPlatform().start(reclaiming));
       Span reclaim = reclaiming.get();
       if (reclaim.to() - reclaim.from() < WAIT_MIN.toNanos()) {
-        return; // This engine cannot block for long.
+        return; // The reclaim was too short to block anything.
       }
       if (operations.stream().noneMatch(operation -> operation.wasBlockedBy(reclaim))) {
         served++;
@@ -81,7 +81,7 @@ final class ReclaimProbe {
     }
   }
 
-  /** Writes 16 MiB, and deletes all records but the last half of them. */
+  /** Writes 16 MiB, and deletes the first half of the records. */
   private void makeGarbage() {
     for (int end = records + RECORDS_PER_ROUND; records < end; ) {
       List<Mutation> batch = new ArrayList<>();

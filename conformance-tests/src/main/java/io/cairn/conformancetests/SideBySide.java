@@ -166,7 +166,7 @@ final class SideBySide {
     batches.subList(prefix, batches.size()).forEach(subject.engine::commit);
   }
 
-  /** All engines refuse a batch that fails, and everything after it, in the same way. */
+  /** Checks that all engines refuse a failing batch, and everything after it, in the same way. */
   private void fail() {
     Mutation[] batch = work.batch(states.size()).toArray(Mutation[]::new);
     for (Subject subject : subjects) {
@@ -195,8 +195,8 @@ final class SideBySide {
   }
 
   /**
-   * Copies the content of one engine into a new engine of another backend, as between members, and
-   * continues with that.
+   * Copies the content of one engine into a new engine of another backend, as a snapshot does, and
+   * continues with the copy.
    */
   private void stream() {
     Subject from = subjects.get(random.nextInt(subjects.size()));

@@ -279,7 +279,7 @@ public abstract class StorageConformance extends StorageContentRules {
       byte[] noise = new byte[4096];
       long[] allocated = new long[8];
       for (int round = 0; round < allocated.length; round++) {
-        // 4 MiB a round, of which the next round deletes everything.
+        // Each round writes 4 MiB, which the next round deletes.
         for (int part = 0; part < 4; part++) {
           List<Mutation> batch = new ArrayList<>();
           for (int i = 0; i < 256; i++) {
@@ -297,7 +297,8 @@ public abstract class StorageConformance extends StorageContentRules {
         allocated[round] = engine.size().allocatedBytes();
       }
 
-      // 32 MiB went through; three rounds' worth is generous for an engine that reuses.
+      // The test wrote 32 MiB. An engine that reuses space needs much less than three rounds'
+      // worth.
       assertThat(allocated[allocated.length - 1]).isLessThan(12L << 20);
       assertThat(engine.size().inUseBytes()).isLessThanOrEqualTo(engine.size().allocatedBytes());
     }
@@ -327,7 +328,7 @@ public abstract class StorageConformance extends StorageContentRules {
       for (int i = 0; i < 2000; i++) {
         commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v" + i)));
       }
-      // To a bound that is not an existing key, because another rule covers whether the end is
+      // The end of the range is not an existing key, because another rule tests whether the end is
       // deleted.
       commit(engine, new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, text("00000999x")));
       engine.barrier();
@@ -350,7 +351,7 @@ public abstract class StorageConformance extends StorageContentRules {
             engine.barrier();
           }
         } while (!reclaiming.isDone() && committed < 100_000);
-        reclaiming.get(); // Fails if reclaiming did.
+        reclaiming.get(); // This rethrows a failure of the reclaim.
 
         assertThat(content(view, ASCENDING)).hasSize(1000);
         assertThat(content(engine, ASCENDING)).hasSize(1000 + committed);
@@ -419,11 +420,11 @@ public abstract class StorageConformance extends StorageContentRules {
       }
       closer.join();
 
-      // A commit that was let through had not lost its engine meanwhile.
+      // If the commit succeeded, close must have waited for it.
       assertThat(closedDuringCommit.get() && committed).isFalse();
     }
 
-    /** A server can be stopped while it returns space to the file system, which takes long. */
+    /** A server can be stopped during a reclaim, which takes a long time. */
     @Test
     void reclaimingIsRefusedOnceTheEngineCloses() throws Exception {
       StorageEngine engine = open();
@@ -574,15 +575,15 @@ public abstract class StorageConformance extends StorageContentRules {
   }
 
   /**
-   * Whether a thread ends by itself. If it is waiting at a hundred checks in a row, it is assumed
-   * to wait for the test; shorter waits, as for class loading, are ignored.
+   * Whether a thread terminates by itself. A thread that is waiting at 100 consecutive checks is
+   * assumed to wait for the test. Shorter waits, such as for class loading, are ignored.
    */
   private static boolean ends(Thread thread) {
     try {
       return watchUntilItEndsOrWaits(thread);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while a thread was watched", e);
+      throw new IllegalStateException("interrupted while waiting for a thread", e);
     }
   }
 

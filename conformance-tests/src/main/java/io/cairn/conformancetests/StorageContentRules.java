@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/** The rules on what tables, commits, views and cursors hold while an engine is open. */
+/** The rules for tables, commits, views and cursors while an engine is open. */
 abstract class StorageContentRules extends StorageSuite {
   private static final int READERS = 4;
 
@@ -194,7 +194,7 @@ abstract class StorageContentRules extends StorageSuite {
           thread.join();
         }
         for (FutureTask<Void> reader : readers) {
-          reader.get(); // Fails if a read did.
+          reader.get(); // This rethrows a failure of a read.
         }
       }
     }
@@ -297,7 +297,7 @@ abstract class StorageContentRules extends StorageSuite {
       } finally {
         writer.join();
       }
-      writing.get(); // Fails if a commit did.
+      writing.get(); // This rethrows a failure of a commit.
       assertThat(content(engine, ANY).values()).hasSize(50).containsOnly("" + (batches - 1));
     }
 
@@ -525,7 +525,7 @@ abstract class StorageContentRules extends StorageSuite {
           expected.add((2999 - i) + "=v" + i);
         }
       }
-      keys.add(numbered(0)); // asked twice
+      keys.add(numbered(0)); // a duplicate key
       expected.add("3000=v0");
 
       List<String> found = new ArrayList<>();

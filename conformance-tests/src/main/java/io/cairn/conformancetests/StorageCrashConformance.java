@@ -22,10 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules that need other processes, most of which are killed; for backends with the capability
- * {@code durable}.
+ * The rules that need child processes, most of which are killed. They apply to backends with the
+ * capability {@code durable}.
  *
- * <p>The backend is found in the child by its name through {@link java.util.ServiceLoader}, so it
+ * <p>The child finds the backend by name through {@link java.util.ServiceLoader}, so the backend
  * must be listed there.
  */
 public abstract class StorageCrashConformance extends StorageSuite {
@@ -71,7 +71,9 @@ public abstract class StorageCrashConformance extends StorageSuite {
   @TestsRule(StorageRules.S9)
   @DisplayName("S9 a directory is open in one engine at a time, across processes")
   class Exclusion {
-    /** Some locks of files belong to a process, which loses them when it closes any such file. */
+    /**
+     * POSIX locks belong to a process, which loses them when it closes any descriptor of the file.
+     */
     @Test
     void anotherProcessIsRefusedAlsoAfterThisOneWas() throws Exception {
       StorageEngine engine = open(directory(), CrashBatches.TABLES);
@@ -88,7 +90,7 @@ public abstract class StorageCrashConformance extends StorageSuite {
     }
   }
 
-  /** The process ends right after a barrier. */
+  /** Runs a process that exits right after a barrier. */
   private void endAfter(int barriers, Path report, long seed) throws Exception {
     assertThat(exitCode(start(report, seed, barriers)))
         .as(this::output)
@@ -104,7 +106,7 @@ public abstract class StorageCrashConformance extends StorageSuite {
     }
   }
 
-  /** The process is killed at any point. */
+  /** Runs a process and kills it at an arbitrary point. */
   private void killAfter(int barriers, Path report, long seed) throws Exception {
     long reported = Files.size(report) / Long.BYTES;
     Process process = start(report, seed, 0);
@@ -135,10 +137,10 @@ public abstract class StorageCrashConformance extends StorageSuite {
   private void awaitReports(Path report, long count, Process process) throws Exception {
     long deadline = System.nanoTime() + PATIENCE_NANOS;
     while (Files.size(report) < count * Long.BYTES) {
-      assertThat(System.nanoTime()).as("patience for %s reports", count).isLessThan(deadline);
-      // Returns early, with true, if the process ends by itself.
+      assertThat(System.nanoTime()).as("the timeout for %s reports", count).isLessThan(deadline);
+      // waitFor returns true early if the process exits by itself.
       assertThat(process.waitFor(5, TimeUnit.MILLISECONDS))
-          .as(() -> "the process ended: " + output())
+          .as(() -> "the process exited: " + output())
           .isFalse();
     }
   }

@@ -12,18 +12,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Several backends do the same random work side by side, each compared with a naive model at every
- * step: batches, reads of views of all ages, both ways and by key, failed commits, barriers,
- * reclaiming, reopening without a barrier, and the content of one streamed into another.
+ * Runs the same random work on several backends, and compares each with a naive model at every
+ * step. The work includes batches, scans and look-ups in views of any age, failed commits,
+ * barriers, reclaims, reopening without a barrier, and copying one engine into another.
  *
  * <p>{@code StorageConformance} compares one backend with the model. This suite also compares
- * backends with each other where the model has no answer, such as the kind of an error, and copies
- * the content of each into each other.
+ * backends with each other where the model defines no result, such as the kind of an error.
  */
 public abstract class StorageDifferential {
   private static final int STEPS = 150;
 
-  /** How long to go on with fresh seeds: {@code -Dcairn.differential.seconds=3600}. */
+  /** How long to keep trying fresh seeds, as in {@code -Dcairn.differential.seconds=3600}. */
   private static final Duration PATIENCE =
       Duration.ofSeconds(Long.getLong("cairn.differential.seconds", 0));
 

@@ -6,6 +6,9 @@ import io.cairn.spi.storage.StorageBackend;
 /** Provides the backend to test. */
 @FunctionalInterface
 public interface StorageFixture {
-  /** A new instance; the suite opens engines with it in directories that it cleans up itself. */
+  /**
+   * Returns a new instance. The suite opens engines with it in directories that the suite cleans
+   * up.
+   */
   StorageBackend backend();
 }

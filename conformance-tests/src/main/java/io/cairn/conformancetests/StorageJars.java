@@ -39,7 +39,7 @@ public final class StorageJars {
   }
 
   private void discover() throws CannotRunException {
-    // Stays open until the process ends, because engines keep loading classes from it.
+    // The loader stays open until the process exits, because engines keep loading classes from it.
     ClassLoader classes = new SubjectJars(jars).pluginLoader();
     try {
       for (ServiceLoader.Provider<StorageBackend> provider :
@@ -54,7 +54,7 @@ public final class StorageJars {
     }
     if (backends.isEmpty()) {
       throw new CannotRunException(
-          "no storage backend in %s: none has the file 'META-INF/services/%s'"
+          "no storage backend in %s: the jars do not contain 'META-INF/services/%s'"
               .formatted(jars, StorageBackend.class.getName()));
     }
   }
@@ -68,16 +68,17 @@ public final class StorageJars {
       descriptor = provider.get().descriptor();
     } catch (RuntimeException | LinkageError e) {
       // A plugin that was compiled against another version of the SPI can fail here in any way.
-      throw new CannotRunException("'" + type + "' does not say what it is: " + e, e);
+      throw new CannotRunException("'" + type + "' has no valid descriptor: " + e, e);
     }
     if (descriptor.spiVersion() != PluginDescriptor.SPI_VERSION) {
       throw new CannotRunException(
-          "the backend '%s' is made for version %d of the plugin interface; this kit examines version %d"
+          ("the backend '%s' was built for version %d of the plugin interface; this kit "
+                  + "tests version %d")
               .formatted(descriptor.name(), descriptor.spiVersion(), PluginDescriptor.SPI_VERSION));
     }
     if (descriptor.kind() != PluginDescriptor.Kind.STORAGE) {
       throw new CannotRunException(
-          "the plugin '%s' says that it is for %s, but it is listed for storage"
+          "the plugin '%s' declares the kind %s, but is listed as a storage backend"
               .formatted(descriptor.name(), descriptor.kind()));
     }
     return descriptor;
@@ -87,7 +88,7 @@ public final class StorageJars {
     return jars;
   }
 
-  /** The names of all backends that are there, in order. */
+  /** The names of all backends in the jars, sorted. */
   public List<String> names() {
     return List.copyOf(backends.keySet());
   }
@@ -100,7 +101,7 @@ public final class StorageJars {
   public String choose(Optional<String> asked) throws CannotRunException {
     if (asked.isPresent() && !backends.containsKey(asked.get())) {
       throw new CannotRunException(
-          "no storage backend '" + asked.get() + "'; there are " + backends.keySet());
+          "unknown storage backend '" + asked.get() + "'; the backends are " + backends.keySet());
     }
     if (asked.isEmpty() && backends.size() > 1) {
       throw new CannotRunException(

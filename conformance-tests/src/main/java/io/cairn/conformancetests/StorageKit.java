@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Examines a storage backend in a jar; its author writes no code for that. */
+/** Tests a storage backend in a jar. The backend's author does not have to write any test code. */
 public final class StorageKit implements KitCommand {
   /** Called by the runner. */
   public StorageKit() {}
@@ -44,7 +44,7 @@ public final class StorageKit implements KitCommand {
   public Report run(Options options, PrintStream progress) throws CannotRunException {
     List<String> places = options.list("--jar");
     if (places.isEmpty()) {
-      throw new CannotRunException("option '--jar' is needed: the backend's jar, or a folder");
+      throw new CannotRunException("option '--jar' is required: the backend's jar, or a directory");
     }
     StorageJars jars = StorageJars.open(places);
     String backend = jars.choose(options.find("--backend"));
@@ -74,7 +74,7 @@ public final class StorageKit implements KitCommand {
     Optional<String> asked = options.find("--power-cuts");
     if (asked.isPresent() && !asked.get().matches("[0-9]{1,6}")) {
       throw new CannotRunException(
-          "option '--power-cuts' is a number from 0 to 999999, not '" + asked.get() + "'");
+          "option '--power-cuts' must be a number from 0 to 999999, not '" + asked.get() + "'");
     }
     return asked.map(Integer::valueOf).orElseGet(StoragePowerCutConformance::defaultImages);
   }
@@ -85,7 +85,7 @@ public final class StorageKit implements KitCommand {
     try {
       backend.open(StorageSuite.options(directory, StorageSuite.TABLES)).close();
     } catch (RuntimeException | LinkageError e) {
-      // The rules report every other failure.
+      // The tests of the rules report every other failure.
       for (Throwable cause : Throwables.getCausalChain(e)) {
         if (cause instanceof ClassNotFoundException) {
           throw new CannotRunException(

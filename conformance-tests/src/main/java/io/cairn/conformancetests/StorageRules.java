@@ -29,7 +29,7 @@ final class StorageRules {
   static final String P4 = "P4";
   static final String P5 = "P5";
 
-  /** Not a separate rule: a failure of random work may concern any rule. */
+  /** This is not a separate rule: a failure of random work may concern any rule. */
   static final String ALL = "S1-S13";
 
   static final Catalogue CATALOGUE =
@@ -48,8 +48,8 @@ final class StorageRules {
               Rule.must(
                       S2, "a view shows what was committed before it was taken, and nothing later")
                   .withMistake(
-                      "the view reads what is current, and not a snapshot taken when it was"
-                          + " opened"),
+                      "the view reads the current state instead of a snapshot taken when "
+                          + "it was opened"),
               Rule.must(S3, "a commit applies its mutations in order, all or none")
                   .withMistake(
                       "a batch that failed was not"
@@ -71,31 +71,33 @@ final class StorageRules {
               Rule.must(S6, "a read returns what was written, or throws")
                   .withUntested("damage to a part of a file: a backend's own tests know its files")
                   .withMistake(
-                      "an array of the caller was kept, and the caller has used it again; copy keys"
-                          + " and values"),
+                      "the engine kept an array that the caller has since reused; copy "
+                          + "keys and values"),
               Rule.must(
                       S7,
                       "after a failed commit or barrier the engine refuses all further work, and"
                           + " earlier views remain usable")
                   .withUntested("a barrier that fails")
-                  .withMistake("the failure is forgotten, or ends the views that were open"),
+                  .withMistake(
+                      "the engine forgets the failure, or invalidates the views that were "
+                          + "open"),
               Rule.must(S8, "lack of space and damage are reported as such, and name the place")
                   .withUntested("full disks, and damage to a part of a file")
                   .withMistake(
-                      "an exception of a library is passed on; throw a StorageException that names"
-                          + " the file"),
+                      "a library's exception is propagated; throw a StorageException that "
+                          + "names the file"),
               Rule.must(S9, "a directory is open in one engine at a time")
                   .withMistake(
-                      "the lock counts for other processes only, or for one path only;"
-                          + " DirectoryLock counts for all"),
+                      "the lock excludes only other processes, or only one path to the "
+                          + "directory; DirectoryLock handles all cases"),
               Rule.must(
                       S10,
                       "space freed by deletions is reused, and reclaiming does not block other"
                           + " work")
                   .withUntested("a reclaim that blocks for less than 20 ms on 16 MiB of data")
                   .withMistake(
-                      "the space of deleted records is not used again, or reclaim holds the lock of"
-                          + " the commits"),
+                      "the space of deleted records is not reused, or reclaim holds the "
+                          + "commit lock"),
               Rule.must(S11, "close waits for running work, may be repeated, and ends everything")
                   .withMistake(
                       "close does not wait for a running commit, fails when it is repeated, or"
@@ -124,8 +126,8 @@ final class StorageRules {
                           + " names another class"),
               new Rule(ALL, Demand.MUST, "all rules together hold over random histories", "")
                   .withMistake(
-                      "a rule that fails by itself fails here too; otherwise repeat the history by"
-                          + " its seed")));
+                      "any rule that fails alone also fails here; otherwise replay the "
+                          + "history with its seed")));
 
   private StorageRules() {}
 }

@@ -53,7 +53,7 @@ abstract class StorageSuite {
 
   @AfterEach
   final void closeEngines() {
-    // In reverse, and not through close(): it changes the list.
+    // Close in reverse order, and not through close(), which modifies the list.
     for (StorageEngine engine : open.reversed()) {
       engine.close();
     }
@@ -93,12 +93,12 @@ abstract class StorageSuite {
     }
   }
 
-  /** Makes a symbolic link; skips the test on a file system that has files, but no links. */
+  /** Creates a symbolic link. Skips the test if the file system does not support links. */
   static void makeLink(Path link, Path target) throws IOException {
     try {
       Files.createSymbolicLink(link, target);
     } catch (IOException | UnsupportedOperationException e) {
-      // Fails too, unless the lack of links is the only reason.
+      // This fails too, unless the only problem is that links are unsupported.
       Files.createFile(link);
       assumeThat(e).as("this file system has links").isNull();
     }
@@ -118,7 +118,7 @@ abstract class StorageSuite {
     return engine;
   }
 
-  /** Closes an engine for good; the end of the test will not close it again. */
+  /** Closes an engine and removes it from those that are closed after the test. */
   final void close(StorageEngine engine) {
     open.remove(engine);
     engine.close();

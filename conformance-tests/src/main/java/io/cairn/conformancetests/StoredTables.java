@@ -87,7 +87,7 @@ final class StoredTables {
     return tables.hashCode();
   }
 
-  /** Names and counts; contents may be megabytes. */
+  /** Prints only names and counts, because the contents may be megabytes. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

@@ -10,16 +10,16 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Temporary folders, which are deleted with their content when the JVM ends. */
+/** Temporary directories, which are deleted with their content when the JVM ends. */
 public final class TemporaryFolders {
   private TemporaryFolders() {}
 
-  /** A new one below {@code java.io.tmpdir}. */
+  /** Creates a directory below {@code java.io.tmpdir}. */
   public static Path create(String prefix) {
     return createIn(Path.of(System.getProperty("java.io.tmpdir")), prefix);
   }
 
-  /** A new one below another folder. */
+  /** Creates a directory below {@code place}. */
   public static Path createIn(Path place, String prefix) {
     try {
       Path created = Files.createTempDirectory(place, prefix);
@@ -30,7 +30,7 @@ public final class TemporaryFolders {
     }
   }
 
-  /** Removes a folder with everything in it, which must not be in use. */
+  /** Removes a directory with everything in it, which must not be in use. */
   public static void delete(Path folder) {
     try {
       Files.walkFileTree(folder, new Deletion());

@@ -32,17 +32,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * The contract of {@code io.cairn.spi.auth}, rule by rule.
  *
- * <p>The tests of an implementation extend this and say how to make one; they override nothing
- * else.
+ * <p>An implementation's tests extend this class and provide a fixture; they override nothing else.
  */
 public abstract class AccessConformance {
   @RegisterExtension
   static final RuleExplainer EXPLAINER = new RuleExplainer(AccessRules.CATALOGUE);
 
-  /** For the suites of implementations. */
+  /** Called by the suites of implementations. */
   protected AccessConformance() {}
 
-  /** How the suite gets access control. */
+  /** Provides the access control to test. */
   protected abstract AccessFixture fixture();
 
   private ExaminedAccess begin() {
@@ -278,7 +277,7 @@ public abstract class AccessConformance {
   @TestsRule(AccessRules.A9)
   @DisplayName("A9 a token ends with its user, its password and access control")
   class TokensEnd {
-    /** A token that the authenticator may have remembered. */
+    /** Uses a token once, so that the authenticator may have cached it. */
     private String used(ExaminedAccess access, String token) {
       assertThat(access.identify(token).user()).isEqualTo(access.credentials.user());
       return token;

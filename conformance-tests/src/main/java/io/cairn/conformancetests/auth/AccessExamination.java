@@ -6,7 +6,7 @@ import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Examines from a program whether access control keeps the contract. Not thread-safe. */
+/** Runs the access control kit from a program. Not thread-safe. */
 public final class AccessExamination {
   private final String subject;
   private final AccessFixture fixture;

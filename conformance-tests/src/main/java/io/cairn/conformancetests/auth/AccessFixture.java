@@ -9,19 +9,19 @@ import java.util.Optional;
 @FunctionalInterface
 public interface AccessFixture {
   /**
-   * Access control and the authenticator that goes with it.
+   * Access control and its authenticator.
    *
-   * @param access can be managed, and has not been loaded
+   * @param access an instance that can be managed and has not been loaded
    */
   record Pair(AccessControl access, LoginAuthenticator authenticator) {}
 
   /**
-   * A login that the authenticator verifies against a source of its own, such as a file.
+   * A login that the authenticator verifies against its own source, such as a file.
    *
    * @param user any name but {@code root}
    */
   record Credentials(String user, String password) {
-    /** Refuses the user that the kit cannot delete. */
+    /** Rejects the user {@code root}, which the kit cannot delete. */
     public Credentials {
       if (user.equals("root")) {
         throw new IllegalArgumentException("the kit deletes this user, so it cannot be 'root'");

@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the contract of access control, and what of them the suite does not bring about. */
+/** The rules of the access control contract, with the parts that the suite does not cover. */
 final class AccessRules {
   static final String A1 = "A1";
   static final String A2 = "A2";
@@ -25,8 +25,8 @@ final class AccessRules {
           List.of(
               Rule.must(A1, "the same commands give the same state, rows and results")
                   .withMistake(
-                      "the result depends on the clock, on chance, or on the order of"
-                          + " a hash table"),
+                      "the result depends on the clock, on randomness, or on the order of "
+                          + "a hash table"),
               Rule.must(A2, "loading what was stored gives the same state; refusals change nothing")
                   .withMistake(
                       "a refused command has changed something before it was refused,"
@@ -40,12 +40,12 @@ final class AccessRules {
                       "permissions or credentials are checked although access control" + " is off"),
               Rule.must(A5, "a credential that is not valid is refused")
                   .withMistake(
-                      "a credential that cannot be verified is passed over, and the"
-                          + " caller counts as anonymous"),
+                      "a credential that cannot be verified is ignored, and the caller "
+                          + "counts as anonymous"),
               Rule.must(A6, "users, roles and settings are stored in etcd's records")
                   .withMistake(
-                      "a record has fields of its own, or is stored under another key"
-                          + " than AccessTable says"),
+                      "a record has additional fields, or is stored under a different key "
+                          + "than AccessTable defines"),
               Rule.must(A7, "commands bring the hash of a password; an empty one stays empty")
                   .withMistake(
                       "the password is hashed again when the command is applied, or"

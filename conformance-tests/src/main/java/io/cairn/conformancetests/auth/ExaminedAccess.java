@@ -118,7 +118,7 @@ final class ExaminedAccess {
     };
   }
 
-  /** The identity behind a token; a refusal is thrown. */
+  /** The identity that a token proves. A refusal is thrown. */
   Identity identify(String token) {
     Caller caller = new Caller(token, null, false, false, Caller.Call.ENDLESS);
     return done(pair.authenticator().identify(caller, view()));
@@ -150,9 +150,9 @@ final class ExaminedAccess {
       if (cause instanceof StoreException refused) {
         throw refused;
       }
-      throw new AssertionError("the stage fails with something else than a refusal", e);
+      throw new AssertionError("the stage failed with an exception other than a refusal", e);
     } catch (InterruptedException | TimeoutException e) {
-      throw new AssertionError("the authenticator does not answer", e);
+      throw new AssertionError("the authenticator did not respond", e);
     }
   }
 }

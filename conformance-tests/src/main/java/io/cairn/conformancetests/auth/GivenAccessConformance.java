@@ -4,7 +4,7 @@ package io.cairn.conformancetests.auth;
 import io.cairn.conformancetests.report.Given;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The suite on access control that was passed to the examination. */
+/** Runs the suite on access control that was passed to the examination. */
 @ExtendWith(Given.class)
 final class GivenAccessConformance extends AccessConformance {
   private final AccessFixture fixture;

@@ -92,7 +92,7 @@ final class StoredRows implements StorageView {
 
     private Map.Entry<Bytes, Bytes> row() {
       if (row == null) {
-        throw new IllegalStateException("the cursor stands at no row");
+        throw new IllegalStateException("the cursor is not positioned on a row");
       }
       return row;
     }

@@ -30,7 +30,7 @@ final class Command implements Proposal {
     return text;
   }
 
-  /** The member that it was proposed to. */
+  /** The member to which the command was proposed. */
   long proposer() {
     return proposer;
   }
@@ -45,7 +45,7 @@ final class Command implements Proposal {
     drops.add(reason);
   }
 
-  /** It was applied in the entry of this index. */
+  /** Records that the command was applied at this index. */
   synchronized void returned(long index) {
     returns.add(index);
   }
@@ -54,7 +54,7 @@ final class Command implements Proposal {
     return !returns.isEmpty();
   }
 
-  /** The index at which it was applied. */
+  /** The index at which the command was applied. */
   synchronized long index() {
     return returns.getFirst();
   }
@@ -68,7 +68,7 @@ final class Command implements Proposal {
     return returns.size() + drops.size();
   }
 
-  /** Whether it was dropped for a reason which means that it will never be applied (C4). */
+  /** Whether the command was dropped for a reason that guarantees that it is never applied (C4). */
   synchronized boolean isDroppedForGood() {
     return drops.stream().anyMatch(reason -> reason != DropReason.TIMED_OUT);
   }

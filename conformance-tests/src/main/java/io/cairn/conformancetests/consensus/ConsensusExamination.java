@@ -6,7 +6,7 @@ import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Examines from a program whether an engine keeps the contract. Not thread-safe. */
+/** Runs the consensus kit from a program. Not thread-safe. */
 public final class ConsensusExamination {
   private final String subject;
   private final ConsensusFixture fixture;

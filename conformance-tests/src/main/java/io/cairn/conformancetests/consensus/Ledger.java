@@ -14,7 +14,7 @@ final class Ledger {
   /** An entry as the first member applied it. */
   private record Entry(long term, String text) {}
 
-  /** A rule that was broken, and how. */
+  /** A violation of a rule, with a description. */
   private record Breach(String rule, String how) {}
 
   private static final int BREACHES_MAX = 1_000;
@@ -37,17 +37,17 @@ final class Ledger {
     }
   }
 
-  /** How a rule was broken; empty if it was kept. */
+  /** The violations of one rule; empty if there are none. */
   List<String> breaches(String rule) {
     return breaches.stream().filter(breach -> breach.rule.equals(rule)).map(Breach::how).toList();
   }
 
-  /** All of them, each with its rule before it. */
+  /** All violations, each prefixed with its rule. */
   List<String> breaches() {
     return breaches.stream().map(breach -> breach.rule + ": " + breach.how).toList();
   }
 
-  /** A member applies an entry (C2, C3). */
+  /** Checks an entry that a member applies (C2, C3). */
   void applied(long member, CommittedEntry entry) {
     String text = entry.payload().toUtf8();
     Entry known = history.putIfAbsent(entry.index(), new Entry(entry.term(), text));
@@ -63,7 +63,8 @@ final class Ledger {
       default ->
           breach(
               ConsensusRules.C3,
-              "'%s' comes back with another object: %s".formatted(text, entry.proposal()));
+              "'%s' was applied with a different proposal object: %s"
+                  .formatted(text, entry.proposal()));
     }
   }
 
@@ -71,7 +72,7 @@ final class Ledger {
     if (member != command.proposer() || !command.payload().equals(entry.payload())) {
       breach(
           ConsensusRules.C3,
-          "%s comes back on member %d with '%s'"
+          "%s was applied on member %d with '%s'"
               .formatted(command, member, entry.payload().toUtf8()));
     }
     command.returned(entry.index());
@@ -79,26 +80,25 @@ final class Ledger {
   }
 
   /**
-   * The highest index that a client has seen acknowledged, which a read that begins now must show
-   * (C7).
+   * The highest index that was acknowledged to a client. A read that begins now must reach it (C7).
    */
   long acknowledged() {
     return acknowledged;
   }
 
-  /** The process of a member has ended: its pending proposals will not be answered. */
+  /** Records that a member's process has exited, so its pending proposals get no response. */
   void memberEnded(long member) {
     commands.stream()
         .filter(command -> command.proposer() == member && !command.isAnswered())
         .forEach(unanswerable::add);
   }
 
-  /** All texts in order, without the entries that begin terms. */
+  /** All payloads in order, without the empty entries that begin terms. */
   List<String> texts() {
     return history.values().stream().map(Entry::text).filter(text -> !text.isEmpty()).toList();
   }
 
-  /** As above up to an index. */
+  /** The payloads up to an index, in order. */
   List<String> textsUpTo(long index) {
     return history.headMap(index, true).values().stream()
         .map(Entry::text)

@@ -26,7 +26,7 @@ final class RandomFaults {
     this.world = cluster.world();
   }
 
-  /** Causes so many events, repairs everything, and returns the broken rules. */
+  /** Injects this many events, repairs everything, and returns the violations. */
   List<String> run(int events) {
     for (int i = 0; i < events; i++) {
       happen();
@@ -36,7 +36,7 @@ final class RandomFaults {
     cluster.members().stream().filter(member -> !member.isRunning()).forEach(Member::start);
     world.passMillis(2L * Cluster.REQUEST_MILLIS);
     if (!cluster.converges()) {
-      violations.add("members do not come together again: " + points());
+      violations.add("the members do not converge: " + points());
     }
     judge();
     return violations;
@@ -77,7 +77,7 @@ final class RandomFaults {
     long atOnce = member.consensus().tryReadIndex();
     if (atOnce != Consensus.NO_INDEX && atOnce < atLeast) {
       violations.add(
-          "C7: a read at once shows %d, but %d was acknowledged".formatted(atOnce, atLeast));
+          "C7: an immediate read shows %d, but %d was acknowledged".formatted(atOnce, atLeast));
     }
     reads.add(new Read(member, atLeast, member.read()));
   }
@@ -88,7 +88,7 @@ final class RandomFaults {
     ledger.repeated().forEach(text -> violations.add("C3: applied twice: " + text));
     ledger
         .notAnsweredOnce()
-        .forEach(command -> violations.add("C3: not answered once: " + command));
+        .forEach(command -> violations.add("C3: not completed exactly once: " + command));
     ledger.appliedThoughDropped().forEach(command -> violations.add("C4: applied: " + command));
     for (Read read : reads) {
       if (read.answer.isDone()
@@ -102,7 +102,7 @@ final class RandomFaults {
     for (Member member : cluster.running()) {
       String reason = member.exitReason();
       if (reason != null) {
-        violations.add("member %d has ended itself: %s".formatted(member.id(), reason));
+        violations.add("member %d has exited: %s".formatted(member.id(), reason));
       }
       List<String> applied = member.machine().applied();
       ledger

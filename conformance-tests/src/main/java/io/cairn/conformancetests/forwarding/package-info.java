@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Engines, views and cursors that delegate to others, as a base for observers and for engines with
- * one planted fault. They must never add behaviour of their own.
+ * one planted fault. They must never add any behavior.
  *
  * <p>Start reading at {@link io.cairn.conformancetests.forwarding.ForwardingEngine}.
  */

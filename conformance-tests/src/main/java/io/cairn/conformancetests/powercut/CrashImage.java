@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Writes a random possible content of a disk after a power cut at some moment into a folder. */
+/**
+ * Writes into a directory one of the states that a power cut at a given moment could leave on the
+ * disk.
+ */
 final class CrashImage {
   private static final int SECTOR_BYTES = 512;
 
@@ -20,9 +23,9 @@ final class CrashImage {
   private enum Fate {
     LOST,
     KEPT,
-    /** Kept up to one of them, which may be torn. */
+    /** A prefix of the changes is kept, and the last of those may be torn. */
     KEPT_IN_ORDER,
-    /** Each one is independently kept, lost or torn. */
+    /** Each change is independently kept, lost or torn. */
     AT_RANDOM
   }
 
@@ -60,7 +63,9 @@ final class CrashImage {
     }
   }
 
-  /** Changes of names keep their order: the durable ones, and some that follow. */
+  /**
+   * Directory changes keep their order: the durable ones survive, and so does a prefix of the rest.
+   */
   private Map<String, Recording.RecordedFile> names(List<Recording.Naming> namings) {
     List<Recording.Naming> begun =
         namings.stream().filter(naming -> naming.begun < moment).toList();
@@ -122,7 +127,7 @@ final class CrashImage {
             case 0 -> contents.take(change);
             case 1 -> contents.takeTorn(change, random);
             default -> {
-              // Lost.
+              // The change is lost.
             }
           }
         }
@@ -150,11 +155,15 @@ final class CrashImage {
           written.set(Math.min(size, to), to);
           size = to;
         }
-        case Recording.Naming _ -> throw new IllegalStateException("a file does not name itself");
+        case Recording.Naming _ ->
+            throw new IllegalStateException("a directory change is not a change of a file");
       }
     }
 
-    /** Takes some sectors of a write, perhaps the size without them, and no other change. */
+    /**
+     * Applies some sectors of a write, and possibly only its effect on the size. Other changes are
+     * ignored.
+     */
     void takeTorn(Recording.Change change, SplittableRandom random) {
       if (!(change instanceof Recording.Write write)) {
         return;
@@ -163,7 +172,7 @@ final class CrashImage {
         put(write.at + write.data.length, write.data, 0, 0);
       }
       for (int from = 0; from < write.data.length; ) {
-        // Up to the next boundary within the file, not within the write.
+        // Sector boundaries are relative to the file, not to the write.
         int length = (int) (SECTOR_BYTES - (write.at + from) % SECTOR_BYTES);
         int to = Math.min(write.data.length, from + length);
         if (random.nextBoolean()) {

@@ -39,13 +39,13 @@ public final class PowerCuts {
   /**
    * The results.
    *
-   * @param images opened
-   * @param moments different ones among them
-   * @param contents different ones that were found
-   * @param lossy images that had lost commits, as they may
-   * @param mappedFiles which files were left out of images or filled with garbage
-   * @param recorded counts of the recording
-   * @param failures what was wrong, a line per image
+   * @param images the number of images opened
+   * @param moments the number of distinct moments among them
+   * @param contents the number of distinct contents found
+   * @param lossy the number of images that had lost commits, which is allowed
+   * @param mappedFiles the files that were omitted from images or filled with garbage
+   * @param recorded statistics of the recording
+   * @param failures one line for each image that failed
    * @param refusedZeros the failures in which the engine reported damage only because an unsynced
    *     append read as zeros
    */
@@ -58,7 +58,7 @@ public final class PowerCuts {
       Map<String, Long> recorded,
       List<String> failures,
       List<String> refusedZeros) {
-    /** A result in which no failure is a refusal of zeros. */
+    /** A result without any failure caused by zeros. */
     public Report(
         int images,
         int moments,
@@ -70,7 +70,7 @@ public final class PowerCuts {
       this(images, moments, contents, lossy, mappedFiles, recorded, failures, List.of());
     }
 
-    /** The result for people: a summary, then the first failures on a line each. */
+    /** Formats a summary, followed by the first failures, one per line. */
     @Override
     public String toString() {
       StringBuilder text =
@@ -96,7 +96,7 @@ public final class PowerCuts {
   }
 
   /**
-   * What was found in one image.
+   * The result for one image.
    *
    * @param last the last commit that it holds; -1 if it did not open
    * @param wrong the fault, or null
@@ -114,9 +114,9 @@ public final class PowerCuts {
   /**
    * Power cuts for {@code backend}.
    *
-   * @param scratch an empty folder; the first images that fail are left there as {@code wrong-N}
-   * @param seed decides what is committed and which images are drawn of a recording, though not
-   *     when threads of the engine run, so two recordings differ
+   * @param scratch an empty directory; the first images that fail are left there as {@code wrong-N}
+   * @param seed determines the commits and the images. It does not control the engine's threads, so
+   *     two recordings differ
    */
   public PowerCuts(StorageBackend backend, Path scratch, long seed, int commits) {
     this(backend, List.of(), scratch.resolve("native"), scratch, seed, commits);
@@ -136,12 +136,12 @@ public final class PowerCuts {
     this.commits = commits;
   }
 
-  /** Whether this machine can record. */
+  /** Whether {@code strace} works on this machine. */
   public static boolean areAvailable() {
     try {
       return run(List.of("strace", "-f", "-qq", "-e", "trace=close", "true"), null) == 0;
     } catch (IOException e) {
-      return false; // It is not installed.
+      return false; // strace is not installed.
     }
   }
 
@@ -240,7 +240,7 @@ public final class PowerCuts {
     }
     return found.equals(expected.get((int) found.last()))
         ? null
-        : "the content is not that after commit " + found.last();
+        : "the content differs from the state after commit " + found.last();
   }
 
   private Workload.Content open(Path folder) throws IOException {
@@ -260,7 +260,9 @@ public final class PowerCuts {
       engine.commit(new Workload(seed).batch(next));
       engine.barrier();
     }
-    return open(folder).equals(expected.get((int) next)) ? null : "it does not go on from there";
+    return open(folder).equals(expected.get((int) next))
+        ? null
+        : "the engine loses commits that follow the recovery";
   }
 
   private StorageEngine engine(Path folder) throws IOException {
@@ -292,7 +294,7 @@ public final class PowerCuts {
     }
     Recording recording = Recording.read(record, directory, marks);
     if (recording.begunCommits(recording.lastMoment()) != commits) {
-      throw new IOException("the record does not show " + commits + " commits");
+      throw new IOException("the recording does not show " + commits + " commits");
     }
     Files.delete(record);
     delete(directory);
@@ -308,7 +310,7 @@ public final class PowerCuts {
             .start();
     try {
       if (!process.waitFor(RECORDING_SECONDS_MAX, TimeUnit.SECONDS)) {
-        throw new IOException("'" + command.getFirst() + "' does not end");
+        throw new IOException("'" + command.getFirst() + "' did not exit");
       }
       return process.exitValue();
     } catch (InterruptedException e) {

@@ -21,7 +21,10 @@ import java.util.SplittableRandom;
  * appear in the recording.
  */
 final class RecordedProcess {
-  /** Small, so that an engine that writes when its memory is full does so between barriers. */
+  /**
+   * The budget is small, so that an engine that writes when its memory is full does so between
+   * barriers.
+   */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 
   private static final int COMMITS_PER_BARRIER = 15;
@@ -47,8 +50,8 @@ final class RecordedProcess {
         FileChannel.open(
             Path.of(arguments[3]), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       for (int done = 0; done < commits; ) {
-        // Opened several times, because closing and opening write as well. Closing is no barrier,
-        // so batches since the last one may have to be committed again.
+        // The engine is opened several times, because closing and opening write too. Closing is not
+        // a barrier, so batches since the last barrier may have to be committed again.
         try (StorageEngine engine = backend.open(options)) {
           done = (int) Workload.content(engine).last();
           int end = Math.min(commits, done + COMMITS_PER_LIFE);

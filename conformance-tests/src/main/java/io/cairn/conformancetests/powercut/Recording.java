@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * that began after the change had ended.
  */
 final class Recording {
-  /** Begins the mark before a commit. */
+  /** The prefix of the mark that precedes a commit. */
   static final String COMMIT = "commit";
 
-  /** Begins the mark after a barrier. */
+  /** The prefix of the mark that follows a barrier. */
   static final String BARRIER = "barrier";
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -47,7 +47,7 @@ final class Recording {
     }
   }
 
-  /** Bytes at a place of a file. */
+  /** Bytes written at an offset of a file. */
   static final class Write extends Change {
     final long at;
     final byte[] data;
@@ -71,7 +71,7 @@ final class Recording {
     }
   }
 
-  /** A name gets a file, or loses it; renaming does both at once. */
+  /** Links a name to a file or unlinks it. A rename does both at once. */
   static final class Naming extends Change {
     final @Nullable String removed;
     final @Nullable String name;
@@ -89,7 +89,7 @@ final class Recording {
     }
   }
 
-  /** A file, whatever its name is. */
+  /** A file, independent of its name, like an inode. */
   static final class RecordedFile {
     final List<Change> changes = new ArrayList<>();
     boolean mapped;
@@ -164,7 +164,7 @@ final class Recording {
     return last == null ? 0 : last.getValue();
   }
 
-  /** All changes of names, in order. */
+  /** All directory changes, in order. */
   List<Naming> namings() {
     return namings;
   }
@@ -301,7 +301,7 @@ final class Recording {
         }
       }
       case "sync_file_range" -> {
-        // Guarantees nothing after a power failure.
+        // This call gives no guarantee after a power failure.
       }
       default -> throw new PowerCuts.UnsupportedAccess("the backend calls " + call.name());
     }
@@ -340,7 +340,8 @@ final class Recording {
   private void marked(SystemCall call) {
     String[] words = new String(call.data(), US_ASCII).strip().split(" ", 2);
     NavigableMap<Long, Integer> marks = words[0].equals(COMMIT) ? commits : barriers;
-    // After closing without a barrier commits are made again; they have begun before, though.
+    // Commits are repeated after a close without a barrier, but the highest begun commit never
+    // decreases.
     marks.put(call.begun(), Math.max(lastBefore(marks, NEVER), Integer.parseInt(words[1])));
   }
 

@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A call of the kernel that has ended, as {@code strace -f -xx} shows it.
+ * A completed system call, as {@code strace -f -xx} prints it.
  *
  * <p>A thread is stopped while its call is recorded, so a call takes effect between the moments
  * {@code begun} and {@code ended}, which are line numbers.
  *
- * @param plain the arguments, without what was between quotes
- * @param quoted what was between quotes
- * @param result negative if it failed
+ * @param plain the arguments without quoted strings
+ * @param quoted the quoted strings
+ * @param result the return value; negative if the call failed
  */
 record SystemCall(
     String name, List<String> plain, List<byte[]> quoted, long result, long begun, long ended) {
@@ -35,8 +35,8 @@ record SystemCall(
   private record Begun(String text, long line) {}
 
   /**
-   * Reads a record; calls come in the order in which they ended, but closing in that in which it
-   * began. Returns the number of lines.
+   * Reads a recording and returns its number of lines. Calls are reported in the order of their
+   * completion, except that a close is reported when it begins.
    */
   static long readAll(Path record, Consumer<SystemCall> calls) throws IOException {
     Map<String, Begun> unfinished = new LinkedHashMap<>();
@@ -120,7 +120,7 @@ record SystemCall(
     return Long.decode(plain.get(position));
   }
 
-  /** The last number, or the one before it, and so on. */
+  /** The numeric argument at {@code position}, counted from the end. */
   long numberFromEnd(int position) {
     return number(plain.size() - 1 - position);
   }

@@ -75,7 +75,7 @@ final class Workload {
     return Bytes.utf8("%016d".formatted(number));
   }
 
-  /** The contents after each of the first batches; at position 0 that of an empty engine. */
+  /** The content after each of the first batches. Position 0 is that of an empty engine. */
   List<Content> contents(int batches) {
     Map<Table, NavigableMap<Bytes, Bytes>> model = new LinkedHashMap<>();
     TABLES.forEach(table -> model.put(table, new TreeMap<>()));
@@ -104,7 +104,7 @@ final class Workload {
     return (int) crc.getValue();
   }
 
-  /** What {@code engine} holds. */
+  /** The content of {@code engine}. */
   static Content content(StorageEngine engine) {
     CRC32C crc = new CRC32C();
     long last = 0;

@@ -19,12 +19,12 @@ final class Bulk {
 
   private Bulk() {}
 
-  /** The revision in the header of an answer. */
+  /** The revision in the header of a response. */
   static long revisionOf(Message answer) {
     return switch (answer) {
       case PutResponse put -> put.getHeader().getRevision();
       case TxnResponse txn -> txn.getHeader().getRevision();
-      default -> throw new IllegalArgumentException("not an answer to a write: " + answer);
+      default -> throw new IllegalArgumentException("not a response to a write: " + answer);
     };
   }
 

@@ -89,7 +89,7 @@ public final class Client implements AutoCloseable {
     return prefix;
   }
 
-  /** Sets a key; returns the answer. */
+  /** Sets a key and returns the response. */
   public PutResponse put(ByteString key, String value) {
     return put(Requests.put(key, value));
   }
@@ -169,8 +169,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Opens a stream of watchers that is read only when the test takes responses. It has a connection
-   * of its own, so that it does not block other streams.
+   * Opens a stream of watchers that is read only when the test takes responses. It has its own
+   * connection, so that it does not block other streams.
    */
   Watchers pausedWatchers() {
     Endpoint unshared = endpoint().unshared();
@@ -224,8 +224,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Waits until every member has applied the writes of this test. A watcher without a start
-   * revision begins where its member is, so the next test could otherwise get their events.
+   * Waits until every member has applied the writes of this test. Otherwise a watcher of the next
+   * test, which starts at its member's current revision, could receive their events.
    */
   private void awaitOtherMembers() {
     Client member = this;

@@ -42,7 +42,9 @@ final class ClientExtension
       return members(context).circumstances();
     }
     Client client = members(context).client();
-    context.getStore(NAMESPACE).put(Client.class, client); // Closed when the test has ended.
+    context
+        .getStore(NAMESPACE)
+        .put(Client.class, client); // JUnit closes the client after the test.
     return client;
   }
 
@@ -53,7 +55,7 @@ final class ClientExtension
     }
     Members members = members(context);
     if (members.circumstances().shared() && needsWholeStore(context)) {
-      return ConditionEvaluationResult.disabled("it needs a store of its own");
+      return ConditionEvaluationResult.disabled("it needs exclusive use of the store");
     }
     String rule =
         AnnotationSupport.findAnnotation(context.getTestMethod(), TestsRule.class)

@@ -14,7 +14,7 @@ final class Differences {
   private enum Kind {
     /** The rule fails. */
     DIFFERS,
-    /** The test would end the server's process, so that it is not run. */
+    /** The test would crash the server, so it is not run. */
     ENDS_THE_SERVER
   }
 
@@ -32,15 +32,15 @@ final class Differences {
   }
 
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
-  private static final String NO_RANGE_STREAM = "RangeStream came with 3.7";
+  private static final String NO_RANGE_STREAM = "RangeStream was added in 3.7";
 
-  /** Tested with 3.4; for 3.5 and 3.6 taken from their documentation. */
+  /** The rows were tested with 3.4. Those for 3.5 and 3.6 come from etcd's documentation. */
   private static final List<Row> ROWS =
       List.of(
           differs("RANGE-8", "3.7", "keys_only keeps the lease"),
-          differs("RANGE-15", "3.5", "an end given as no bytes is a range of its own"),
+          differs("RANGE-15", "3.5", "an empty range end is treated as a range"),
           differs("ORDER-5", "3.5", "an unknown order counts as none"),
-          ends("ORDER-7", "3.5", "an unknown target ends the process"),
+          ends("ORDER-7", "3.5", "an unknown target crashes the server"),
           differs("STREAM-1", "3.7", NO_RANGE_STREAM),
           differs("STREAM-2", "3.7", NO_RANGE_STREAM),
           differs("STREAM-3", "3.7", NO_RANGE_STREAM),
@@ -49,14 +49,20 @@ final class Differences {
           differs("STREAM-6", "3.7", NO_RANGE_STREAM),
           differs("STREAM-7", "3.7", NO_RANGE_STREAM),
           differs("WATCH-5", "3.5", "a negative start is accepted"),
-          differs("WATCH-11", "3.5.8", "events may follow the notice of their revision"),
-          differs("WATCH-16", "3.5.8", "a notice may name a revision below events already sent"),
+          differs(
+              "WATCH-11",
+              "3.5.8",
+              "events may follow the progress notification for their revision"),
+          differs(
+              "WATCH-16",
+              "3.5.8",
+              "a progress notification may name a revision below events already sent"),
           differs("EVENT-12", "3.5.16", "a deletion at the compacted revision is missing"),
           differs("MAINT-3", "3.6", "the status has no such fields"),
           differs("MAINT-5", "3.6", "the response has no such field"),
           differs("MAINT-10", "3.6", "the chunks have no such field"),
-          differs("MAINT-13", "3.5", "Downgrade came with 3.5"),
-          differs("AUTH-2", "3.7", "AuthStatus came with 3.5, and was for administrators"),
+          differs("MAINT-13", "3.5", "Downgrade was added in 3.5"),
+          differs("AUTH-2", "3.7", "AuthStatus was added in 3.5, and required an administrator"),
           differs("AUTH-3", "3.5", "a token is refused although authentication is off"),
           differs("HEADER-4", "3.5", "responses about alarms have no header"));
 

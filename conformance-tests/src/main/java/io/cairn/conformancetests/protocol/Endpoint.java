@@ -67,7 +67,7 @@ final class Endpoint implements AutoCloseable {
     boolean secure = "https".equals(uri.getScheme());
     if (!(secure || "http".equals(uri.getScheme())) || uri.getHost() == null || uri.getPort() < 0) {
       throw new CannotRunException(
-          "an endpoint is http://host:port or https://host:port, not '" + url + "'");
+          "an endpoint must be http://host:port or https://host:port, not '" + url + "'");
     }
     if (hasSettings && !secure) {
       throw new CannotRunException("TLS options are given, but '" + url + "' does not use https");
@@ -84,8 +84,8 @@ final class Endpoint implements AutoCloseable {
   }
 
   /**
-   * A connection of its own to the same member, with the smallest window. Streams that are not read
-   * use up the window of their connection, and then stop all others on it.
+   * Opens a separate connection to the same member, with the smallest window. An unread stream uses
+   * up the window of its connection, and then blocks all other streams on it.
    */
   Endpoint unshared() {
     return new Endpoint(
@@ -132,7 +132,7 @@ final class Endpoint implements AutoCloseable {
     return limited(KVGrpc.newBlockingStub(channel));
   }
 
-  /** For many requests at a time. */
+  /** A stub for concurrent requests. */
   KVGrpc.KVFutureStub kvFuture() {
     return limited(KVGrpc.newFutureStub(channel));
   }

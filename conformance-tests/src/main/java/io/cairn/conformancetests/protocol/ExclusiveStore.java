@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks tests that need a store of their own: they compact it, raise alarms, write outside their
- * part of the key space, or count revisions. They are skipped on a shared store.
+ * Marks tests that need exclusive use of the store: they compact it, raise alarms, write outside
+ * their part of the key space, or count revisions. They are skipped on a shared store.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -26,13 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random histories, compared answer by answer with {@link NaiveStore}. */
+/** Random histories, compared response by response with {@link NaiveStore}. */
 @ProtocolRules
 @ExclusiveStore
 final class HistoryRules {
   private static final int KEYS = 12;
 
-  /** Draws requests over few keys, so that they meet. */
+  /** Generates requests on few keys, so that they interact. */
   private record Draw(SplittableRandom random, Client client) {
     boolean chance(int percent) {
       return random.nextInt(100) < percent;
@@ -54,7 +54,7 @@ final class HistoryRules {
       return "v" + random.nextInt(4);
     }
 
-    /** A request, which may be a transaction down to {@code depth}. */
+    /** A random request, which may be a transaction nested up to {@code depth}. */
     RequestOp request(int depth, NaiveStore store) {
       int kind = random.nextInt(100);
       if (kind < 35) {
@@ -76,8 +76,7 @@ final class HistoryRules {
               .setLimit(chance(30) ? random.nextInt(5) : 0)
               .setCountOnly(chance(10))
               .setKeysOnly(chance(10))
-              .setSerializable(
-                  client.members() == 1 && chance(30)); // at another member it may be late
+              .setSerializable(client.members() == 1 && chance(30)); // another member may lag
       if (chance(20)) {
         range.setSortOrder(RangeRequest.SortOrder.DESCEND);
       }
@@ -93,7 +92,7 @@ final class HistoryRules {
       return range;
     }
 
-    /** Half of them delete, half of them put, so that no key is written twice. */
+    /** Half of the transactions delete and half put, so that no key is written twice. */
     private TxnRequest.Builder txn(int depth, NaiveStore store) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (int i = random.nextInt(3); i > 0; i--) {
@@ -102,8 +101,8 @@ final class HistoryRules {
       branch(depth, store).forEach(txn::addSuccess);
       branch(depth, store).forEach(txn::addFailure);
       if (txn.getSuccessCount() + txn.getFailureCount() == 0) {
-        // A transaction without operations may be late at another member, as serializable reads
-        // may.
+        // Like a serializable read, a transaction without operations may be stale at another
+        // member.
         txn.addSuccess(op(Requests.range(key()))).addFailure(op(Requests.range(key())));
       }
       return txn;
@@ -116,7 +115,7 @@ final class HistoryRules {
       for (int i = random.nextInt(4); i > 0; i--) {
         RequestOp drawn = request(depth - 1, store);
         boolean isPut = drawn.hasRequestPut();
-        if (isPut && puts) { // consecutive keys are not equal
+        if (isPut && puts) { // consecutive keys differ
           ByteString key = client.key("k" + (char) ('a' + first + i));
           drawn = op(drawn.getRequestPut().toBuilder().setKey(key));
         }

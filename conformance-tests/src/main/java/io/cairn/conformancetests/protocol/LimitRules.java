@@ -29,10 +29,12 @@ final class LimitRules {
   /** The envelope of a large put, without the request's id. */
   private static final int ENVELOPE_BYTES = 8;
 
-  /** The id is a varint, of nine or ten bytes for most members. */
+  /** The request ID is a varint of nine or ten bytes for most members. */
   private static final int ID_BYTES_MAX = 10;
 
-  /** Ids begin with the low 16 bits of the member's id, so one member in 256 has shorter ones. */
+  /**
+   * Request IDs begin with the low 16 bits of the member ID, so one member in 256 has shorter ones.
+   */
   static int idBytesMin(long memberId) {
     return Math.min(ID_BYTES_MAX - 1, CodedOutputStream.computeUInt64SizeNoTag(memberId << 48));
   }

@@ -3,7 +3,7 @@ package io.cairn.conformancetests.protocol;
 
 /** The name and the password of a user. */
 record Login(String user, String password) {
-  /** Leaves out the password. */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "Login[" + user + "]";

@@ -123,7 +123,8 @@ final class MaintenanceRules {
     for (ByteString key : Requests.keys(client.prefix(), 50)) {
       revision = client.put(key, "1").getHeader().getRevision();
     }
-    assertThat(other.all().getCount()).isEqualTo(50); // Now it has applied them.
+    assertThat(other.all().getCount())
+        .isEqualTo(50); // After a linearizable read, the member has applied the writes.
 
     assertThat(hash(other, revision).getHash()).isEqualTo(hash(client, revision).getHash());
   }

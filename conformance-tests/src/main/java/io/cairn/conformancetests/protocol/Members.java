@@ -37,10 +37,10 @@ final class Members implements AutoCloseable {
   }
 
   /**
-   * Connects.
+   * Connects to a cluster.
    *
-   * @param urls of members of one cluster
-   * @throws CannotRunException if one of them does not answer
+   * @param urls the client URLs of its members
+   * @throws CannotRunException if a member does not respond
    */
   static Members connect(List<String> urls, RunContext runContext) throws CannotRunException {
     List<Endpoint> endpoints = new ArrayList<>();
@@ -67,7 +67,7 @@ final class Members implements AutoCloseable {
     return new Members(endpoints, version, authenticates, runContext);
   }
 
-  /** Asks by a login without a name, because etcd 3.4 has no AuthStatus. */
+  /** Probes with a login without a name, because etcd 3.4 has no AuthStatus. */
   private static boolean authenticates(Endpoint endpoint, String url) throws CannotRunException {
     try {
       var _ = endpoint.authenticate(new Login("", ""));
@@ -90,7 +90,7 @@ final class Members implements AutoCloseable {
       return endpoint;
     } catch (StatusRuntimeException e) {
       throw new CannotRunException(
-          "%s requires a login; give a user with the role root by '--user' (%s)"
+          "%s requires a login; specify a user with the role root in '--user' (%s)"
               .formatted(url, e.getMessage()),
           e);
     }
@@ -108,7 +108,7 @@ final class Members implements AutoCloseable {
     String reason =
         (e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause().getMessage()))
             .replace('\n', ' ');
-    return new CannotRunException("no member answers at " + url + ": " + reason, e);
+    return new CannotRunException("no member responds at " + url + ": " + reason, e);
   }
 
   /** Whether authentication is enabled. */
@@ -116,7 +116,7 @@ final class Members implements AutoCloseable {
     return authenticates;
   }
 
-  /** The version of etcd that they report, such as {@code 3.7.1}. */
+  /** The version of etcd that the members report, such as {@code 3.7.1}. */
   String version() {
     return version;
   }

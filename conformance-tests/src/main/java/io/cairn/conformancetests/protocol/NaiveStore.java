@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * Slow, but easy to verify.
  */
 final class NaiveStore {
-  /** One answer, without header. */
+  /** One response, without its header. */
   record Answer(List<KeyValue> kvs, long count, boolean more, boolean succeeded) {
     static Answer of(List<KeyValue> kvs) {
       return new Answer(List.copyOf(kvs), kvs.size(), false, true);
@@ -45,7 +45,7 @@ final class NaiveStore {
     history.put(revision, present);
   }
 
-  /** The revision at which it began. */
+  /** The revision at which the model began. */
   long first() {
     return history.firstKey();
   }
@@ -55,7 +55,7 @@ final class NaiveStore {
     return revision;
   }
 
-  /** Everything that was ever changed, in order. */
+  /** All events so far, in order. */
   List<Event> events() {
     return List.copyOf(events);
   }

@@ -71,13 +71,17 @@ public final class ProtocolExamination {
   private List<String> only = List.of();
   private Consumer<String> progress = line -> {};
 
-  /** For the cluster with members at these URLs, such as {@code http://127.0.0.1:2379}. */
+  /**
+   * Creates an examination of the cluster with members at these URLs, such as {@code
+   * http://127.0.0.1:2379}.
+   */
   public ProtocolExamination(List<String> urls) {
     this.urls = List.copyOf(urls);
   }
 
   /**
-   * For a store that other clients use: skips the tests that would disturb them or be disturbed.
+   * Declares that other clients use the store. Tests that would disturb them, or be disturbed by
+   * them, are skipped.
    */
   public ProtocolExamination sharingTheStore() {
     shared = true;
@@ -126,9 +130,9 @@ public final class ProtocolExamination {
   }
 
   /**
-   * Runs.
+   * Runs the tests.
    *
-   * @throws CannotRunException if a member does not answer
+   * @throws CannotRunException if a member does not respond
    */
   public Report run() throws CannotRunException {
     try (Members members =

@@ -24,13 +24,14 @@ public final class ProtocolKit implements KitCommand {
 
   @Override
   public String summary() {
-    return "does a server speak etcd's v3 API?";
+    return "whether a server implements etcd's v3 API";
   }
 
   @Override
   public List<String> optionLines() {
     return List.of(
-        "--endpoint URL   a member, as http://127.0.0.1:2379; again for others of its cluster",
+        "--endpoint URL   a member, as http://127.0.0.1:2379; repeat it for other members "
+            + "of the cluster",
         "--endpoints URLS several members, separated by commas",
         "--store WORD     own (the default: it is compacted, and alarms are raised) or shared",
         "--rule ID        test only this rule (PUT-3) or group (LOCK); may be repeated",
@@ -47,7 +48,8 @@ public final class ProtocolKit implements KitCommand {
     List<String> urls = new ArrayList<>(options.list("--endpoint"));
     options.list("--endpoints").forEach(list -> urls.addAll(List.of(list.split(",", -1))));
     if (urls.isEmpty()) {
-      throw new CannotRunException("option '--endpoint' is needed, as http://127.0.0.1:2379");
+      throw new CannotRunException(
+          "option '--endpoint' is required, for example http://127.0.0.1:2379");
     }
     ProtocolExamination examination =
         new ProtocolExamination(urls)
@@ -62,7 +64,7 @@ public final class ProtocolKit implements KitCommand {
       case "shared" -> examination.sharingTheStore().run();
       default ->
           throw new CannotRunException(
-              "option '--store' is 'own' or 'shared', not '" + store + "'");
+              "option '--store' must be 'own' or 'shared', not '" + store + "'");
     };
   }
 
@@ -70,7 +72,7 @@ public final class ProtocolKit implements KitCommand {
     String skip = options.find("--insecure-skip-tls-verify").orElse("false");
     if (!skip.matches("true|false")) {
       throw new CannotRunException(
-          "option '--insecure-skip-tls-verify' is 'true' or 'false', not '" + skip + "'");
+          "option '--insecure-skip-tls-verify' must be 'true' or 'false', not '" + skip + "'");
     }
     return new ClientTls(
         options.find("--cacert").map(Path::of).orElse(null),

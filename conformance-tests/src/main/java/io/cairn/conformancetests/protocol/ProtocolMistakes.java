@@ -3,7 +3,7 @@ package io.cairn.conformancetests.protocol;
 
 import java.util.Map;
 
-/** What is most often wrong where a rule of the protocol is broken, by the first word of its id. */
+/** The most likely cause of a violation, for each group of protocol rules. */
 final class ProtocolMistakes {
   private static final Map<String, String> BY_SUBJECT =
       Map.ofEntries(
@@ -23,17 +23,17 @@ final class ProtocolMistakes {
               "a key that does not exist is skipped; its version, revisions and lease" + " are 0"),
           Map.entry(
               "DELETE",
-              "each deleted key takes a revision of its own, or the end of the range"
-                  + " is included"),
+              "each deleted key takes a separate revision, or the end of the range is "
+                  + "included"),
           Map.entry(
               "EVENT",
-              "events are sent per key and not per revision, or history and new"
-                  + " events overlap where they meet"),
+              "events are sent per key and not per revision, or events are repeated when a"
+                  + " watcher catches up"),
           Map.entry("ELECT", "the leader is not the candidate with the lowest create revision"),
           Map.entry("LOCK", "a waiter proceeds before every older key under the name is deleted"),
           Map.entry(
               "PERM", "only the first key or the executed branch is checked, or a check is cached"),
-          Map.entry("EXPIRY", "the time of a lease runs from its grant although it was renewed"),
+          Map.entry("EXPIRY", "a renewal does not restart the lease's TTL"),
           Map.entry("FILTER", "filters are applied after the limit, or change the count"),
           Map.entry(
               "FORM",
@@ -53,8 +53,8 @@ final class ProtocolMistakes {
                   + " its own message"),
           Map.entry(
               "MAINT",
-              "the hash includes what differs between members, such as records that a"
-                  + " compaction has still to free"),
+              "the hash includes data that differs between members, such as records that "
+                  + "compaction has not freed yet"),
           Map.entry("ORDER", "the limit is applied before results are sorted"),
           Map.entry(
               "PUT",
@@ -62,23 +62,24 @@ final class ProtocolMistakes {
                   + " than the one that the put changes"),
           Map.entry(
               "RANGE",
-              "a read is answered from a state behind an acknowledged write, or the"
-                  + " count and more are computed after the limit"),
+              "a read is answered from a state older than an acknowledged write, or the "
+                  + "count and more are computed after the limit"),
           Map.entry(
               "STREAM",
-              "each message is a range of its own, with a count, header or limit for" + " itself"),
+              "each message is treated as a separate range, with its own count, header or "
+                  + "limit"),
           Map.entry(
               "TXN",
               "the operations of a transaction are executed as single requests: with"
                   + " several revisions, or visible one by one"),
           Map.entry(
               "WATCH",
-              "requests of one stream are handled concurrently, so that answers"
-                  + " change places"));
+              "requests of one stream are handled concurrently, so that responses are "
+                  + "reordered"));
 
   private ProtocolMistakes() {}
 
-  /** For a rule such as {@code PUT-3}; empty if nothing stands out. */
+  /** The likely cause for a rule such as {@code PUT-3}; empty if there is none. */
   static String of(String rule) {
     return BY_SUBJECT.getOrDefault(rule.replaceAll("-\\d+$", ""), "");
   }

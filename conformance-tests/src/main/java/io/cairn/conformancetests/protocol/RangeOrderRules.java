@@ -28,7 +28,7 @@ final class RangeOrderRules {
 
   private static final String INVALID_SORT = "etcdserver: invalid sort option";
 
-  /** By each of these the keys of {@link #scatter} have an order of their own, without ties. */
+  /** Each comparator gives the keys of {@link #scatter} a different order, without ties. */
   private static final Map<SortTarget, Comparator<KeyValue>> ORDERS =
       Map.of(
           SortTarget.KEY, Comparator.comparing(KeyValue::getKey, UNSIGNED),
@@ -56,7 +56,8 @@ final class RangeOrderRules {
 
   @Test
   @TestsRule("ORDER-1")
-  @RuleText("results are sorted by key, version, creation, change or value, up or down")
+  @RuleText(
+      "results are sorted by key, version, creation, change or value, ascending or " + "descending")
   void everyOrderIsOffered(Client client) {
     List<KeyValue> stored = scatter(client);
 
@@ -110,7 +111,7 @@ final class RangeOrderRules {
 
     RangeResponse response = sorted(client, SortTarget.MOD, SortOrder.NONE, 2);
 
-    // The server reads one more than the limit, to set the field more.
+    // The server reads one key beyond the limit, to set the field 'more'.
     assertThat(response.getKvsList())
         .isEqualTo(
             stored.subList(0, 3).stream()

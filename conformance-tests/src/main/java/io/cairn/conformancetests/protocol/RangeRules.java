@@ -259,7 +259,7 @@ final class RangeRules {
               Requests.range(from, Requests.endOf(client.prefix()))
                   .setLimit(333)
                   .setRevision(whole.getHeader().getRevision()));
-      // A server that always promises more must not keep the kit busy forever.
+      // A server that always sets 'more' must not keep the kit busy forever.
       assertThat(page.getKvsList()).as("a page after %d keys", read.size()).isNotEmpty();
       read.addAll(keysIn(page));
       assertThat(read).hasSizeLessThanOrEqualTo(MANY);

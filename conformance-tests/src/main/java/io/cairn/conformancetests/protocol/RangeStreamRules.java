@@ -17,7 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** RangeStream, which came with etcd 3.7. */
+/** RangeStream, which was added in etcd 3.7. */
 @ProtocolRules
 final class RangeStreamRules {
   @Test
@@ -110,7 +110,7 @@ final class RangeStreamRules {
         .isEqualTo(client.range(request).getKvsList());
   }
 
-  /** With few keys, because etcd sorts each message separately, and the first one has up to ten. */
+  /** Uses few keys, because etcd sorts each message separately, and the first one has up to ten. */
   @Test
   @TestsRule("STREAM-7")
   @RuleText(

@@ -34,7 +34,7 @@ public final class RawMessages {
     return method(path, MethodDescriptor.MethodType.UNARY);
   }
 
-  /** As above for another type. */
+  /** The method of this path and type. */
   public static MethodDescriptor<byte[], byte[]> method(
       String path, MethodDescriptor.MethodType type) {
     return MethodDescriptor.newBuilder(AS_THEY_ARE, AS_THEY_ARE)

@@ -33,6 +33,6 @@ final class Refusals {
     } catch (StatusRuntimeException e) {
       return e.getStatus();
     }
-    throw new AssertionError("not refused, but answered " + answer);
+    throw new AssertionError("expected a refusal, but the response was " + answer);
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Basic requests, to which tests add further fields through the builder. */
 final class Requests {
-  /** As a range end: all keys from the first one on. */
+  /** The range end that selects all keys from the start key on. */
   static final ByteString FROM_KEY = ByteString.copyFrom(new byte[1]);
 
   private Requests() {}
@@ -82,7 +82,7 @@ final class Requests {
     return TxnRequest.newBuilder().addAllSuccess(List.of(success));
   }
 
-  /** The first key behind all keys that begin with {@code prefix}. */
+  /** The first key after all keys that begin with {@code prefix}. */
   static ByteString endOf(ByteString prefix) {
     for (int i = prefix.size() - 1; i >= 0; i--) {
       if (prefix.byteAt(i) != (byte) 0xff) {

@@ -8,12 +8,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The sentence of the rule that a test examines, for rules with one test. */
+/** The text of the rule that a test examines, for rules with one test. */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @interface RuleText {
-  /** What the rule says. */
+  /** The rule in one sentence. */
   String value();
 
   /** Whether it is a MUST, a SHOULD or a MAY. */

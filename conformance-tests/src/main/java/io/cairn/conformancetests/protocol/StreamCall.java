@@ -96,7 +96,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     return switch (step) {
       case null -> throw new AssertionError("the stream has not ended");
       case Step.Message<R>(R message) ->
-          throw new AssertionError("instead of its end there was " + message);
+          throw new AssertionError("expected the end of the stream, but received " + message);
       case Step.Over<R>(Status status) -> status;
     };
   }
@@ -125,7 +125,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
 
     ClientCallStreamObserver<Q> call() {
       if (call == null) {
-        throw new IllegalStateException("not begun");
+        throw new IllegalStateException("the call has not started");
       }
       return call;
     }

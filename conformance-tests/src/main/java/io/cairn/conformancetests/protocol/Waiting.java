@@ -27,7 +27,7 @@ final class Waiting {
     return name.concat(Requests.bytes("/" + Long.toHexString(lease)));
   }
 
-  /** Starts a call, and returns when its key is in the queue and the call is seen to wait. */
+  /** Starts a call, and returns once its key is queued and the call is observed to wait. */
   static <R> Future<R> enqueue(Client client, ByteString key, Supplier<Future<R>> call) {
     Watchers watchers = client.watchers();
     var _ = watchers.begin(Requests.watch(key));

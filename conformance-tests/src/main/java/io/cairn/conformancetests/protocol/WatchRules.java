@@ -53,7 +53,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-3")
-  @RuleText("an id in use is refused, and the stream goes on")
+  @RuleText("an id in use is refused, and the stream continues")
   void idInUseIsRefused(Client client) {
     Watchers watchers = client.watchers();
     var _ = watchers.begin(Requests.watch(client.key("a")).setWatchId(5));
@@ -67,7 +67,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-4")
-  @RuleText("an empty range is refused, and the stream goes on")
+  @RuleText("an empty range is refused, and the stream continues")
   void emptyRangeIsRefused(Client client) {
     Watchers watchers = client.watchers();
 
@@ -216,17 +216,18 @@ final class WatchRules {
       watchers.send(request);
     }
     long promised = eventsAfterNotices(watchers, puts, 0);
-    // All notices may have followed the events; this event follows a notice in any case.
+    // All notifications so far may have followed the events, but this event certainly follows one.
     promised = Math.max(promised, watchers.progress().getHeader().getRevision());
     var _ = client.put(client.key("last"), "1");
     var _ = eventsAfterNotices(watchers, 1, promised);
   }
 
   /**
-   * Reads this number of events, none of them at or below the revision of a notice before it.
+   * Reads this many events, and checks that none is at or below the revision of an earlier progress
+   * notification.
    *
-   * @param promised the highest revision of the notices so far
-   * @return the same, with the notices read
+   * @param promised the highest revision of the notifications so far
+   * @return that revision, updated with the notifications read
    */
   private static long eventsAfterNotices(Watchers watchers, int count, long promised) {
     long highest = promised;
@@ -246,7 +247,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-16")
-  @RuleText("a progress notice names no revision below that of an event sent before it")
+  @RuleText("a progress notification names no revision below that of an event sent before it")
   void progressIsNotBehindEvents(Client client) {
     Watchers watchers = client.watchers();
     for (int i = 0; i < 3; i++) {
@@ -274,7 +275,7 @@ final class WatchRules {
         assertThat(response.getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
       }
     }
-    // All notices may have come before the events; this one follows them in any case.
+    // All notifications so far may have preceded the events, but this one certainly follows them.
     assertThat(watchers.progress().getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
   }
 

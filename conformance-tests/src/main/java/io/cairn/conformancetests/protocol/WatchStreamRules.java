@@ -32,7 +32,7 @@ final class WatchStreamRules {
 
   private static final int LARGE_VALUE_BYTES = 1_000_000;
 
-  /** A hundred of them are more than a server may send to a client that does not read. */
+  /** A hundred such values exceed what a server may send to a client that does not read. */
   private static final int SMALL_VALUE_BYTES = 1_000;
 
   /** Identifies a change. */
@@ -59,7 +59,7 @@ final class WatchStreamRules {
     Set<Long> revisions = new LinkedHashSet<>();
 
     for (int i = 0; i < writes; i++) {
-      if (i % (writes / 5) == writes / 10) { // one begins during the writes
+      if (i % (writes / 5) == writes / 10) { // start a watcher during the writes
         Watchers later = (i % 2 == 0 ? client : client.elsewhere()).watchers();
         later.send(Requests.watchOf(client.prefix()).setStartRevision(from));
         streams.add(later);
@@ -163,7 +163,8 @@ final class WatchStreamRules {
     for (int i = 0; i < count; i++) {
       var _ = watchers.begin(Requests.watchOf(client.prefix()).setFragment(true).setPrevKv(true));
     }
-    // Three of them fit into a request, but with their previous values not into a response.
+    // Three such values fit into a request, but not into a response together with their previous
+    // values.
     ByteString large = ByteString.copyFrom(new byte[480_000]);
     for (int i = 0; i < rounds; i++) {
       TxnRequest.Builder revision =
@@ -224,7 +225,7 @@ final class WatchStreamRules {
 
   @Test
   @TestsRule("EVENT-17")
-  @RuleText("a client that stops reading and goes on gets every event once, in order")
+  @RuleText("a client that stops reading and resumes gets every event once, in order")
   void stoppedReaderMissesNothing(Client client) throws Exception {
     int writes = Level.ofThisRun().pick(1_000, 10_000);
     Watchers watchers = client.pausedWatchers();

@@ -28,7 +28,10 @@ public final class Watchers implements AutoCloseable {
     this(endpoint, patience, AHEAD_MAX);
   }
 
-  /** As above; the server may send {@code aheadMax} responses before the test takes one. */
+  /**
+   * Opens a stream on which the server may send {@code aheadMax} responses before the test takes
+   * one.
+   */
   Watchers(Endpoint endpoint, Duration patience, int aheadMax) {
     this.patience = patience;
     this.stream = StreamCall.open(aheadMax, patience, endpoint.watch()::watch);
@@ -53,7 +56,7 @@ public final class Watchers implements AutoCloseable {
     return response.getWatchId();
   }
 
-  /** Requests the end of a watcher. */
+  /** Requests the cancellation of a watcher. */
   public void cancel(long id) {
     stream.send(
         WatchRequest.newBuilder()

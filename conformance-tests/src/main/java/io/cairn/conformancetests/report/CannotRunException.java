@@ -4,8 +4,8 @@ package io.cairn.conformancetests.report;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An examination cannot start: an option is wrong, a file cannot be read, a server does not answer.
- * The message is one line for the user of the command.
+ * Thrown when an examination cannot start, because an option is invalid, a file is unreadable or a
+ * server does not respond. The message is one line for the user of the command.
  */
 public final class CannotRunException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public final class CannotRunException extends Exception {
     this(message, null);
   }
 
-  /** As above with a cause. */
+  /** The message says what is wrong and what to do; {@code cause} is the underlying failure. */
   public CannotRunException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -10,10 +10,10 @@ import java.util.Set;
  * All rules of a kit, tested or not, in the order of the report.
  *
  * @param kit the name of the kit, such as {@code storage}
- * @param rules each with an id of its own
+ * @param rules the rules, with distinct IDs
  */
 public record Catalogue(String kit, List<Rule> rules) {
-  /** Copies the rules and checks that each id is there once. */
+  /** Copies the rules and checks that their IDs are distinct. */
   public Catalogue {
     rules = List.copyOf(rules);
     Set<String> ids = new LinkedHashSet<>();
@@ -24,7 +24,7 @@ public record Catalogue(String kit, List<Rule> rules) {
     }
   }
 
-  /** The rule of this id. */
+  /** The rule with this ID. */
   public Optional<Rule> findRule(String id) {
     return rules.stream().filter(rule -> rule.id().equals(id)).findAny();
   }

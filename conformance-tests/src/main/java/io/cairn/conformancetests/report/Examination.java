@@ -34,8 +34,8 @@ public final class Examination {
   private Consumer<String> steps = line -> {};
 
   /**
-   * Of a subject that is called {@code subject} in the report, as in {@code backend 'toy' in
-   * toy.jar}.
+   * Creates an examination. The report names its subject with {@code subject}, as in {@code backend
+   * 'toy' in toy.jar}.
    */
   public Examination(Catalogue catalogue, String subject) {
     this.catalogue = catalogue;
@@ -54,13 +54,13 @@ public final class Examination {
                 System.getProperty("java.vendor")));
   }
 
-  /** Gives suites with a constructor parameter of exactly this type its value. */
+  /** Passes {@code value} to suites that have a constructor parameter of exactly this type. */
   public <T> Examination given(Class<T> type, T value) {
     given.put(type, value);
     return this;
   }
 
-  /** States a circumstance of the run in the report, such as the address of a server. */
+  /** Adds a parameter of the run to the report, such as the address of a server. */
   public Examination parameter(String name, String value) {
     parameters.put(name, value);
     return this;
@@ -127,7 +127,7 @@ public final class Examination {
         listener.strays());
   }
 
-  /** As above. */
+  /** Runs all tests of these classes, one after the other. */
   public Report run(Class<?>... suites) {
     return run(Stream.<Class<?>>of(suites).toList());
   }

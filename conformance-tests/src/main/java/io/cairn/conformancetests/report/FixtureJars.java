@@ -19,20 +19,22 @@ public final class FixtureJars {
 
   private FixtureJars() {}
 
-  /** The options of a kit that examines by a fixture. */
+  /** The help lines for the options of a kit that uses a fixture. */
   public static List<String> optionLines(String subject) {
     return List.of(
-        SubjectJars.OPTION_LINE, "--fixture CLASS  its class there that makes the " + subject);
+        SubjectJars.OPTION_LINE,
+        "--fixture CLASS  the class in the jars that creates the " + subject);
   }
 
   /**
-   * A new fixture of the class and the jars that the options name.
+   * Creates a fixture from the class and the jars that the options name.
    *
-   * @throws CannotRunException if there is none
+   * @throws CannotRunException if it cannot be created
    */
   public static <T> T load(Options options, Class<T> type) throws CannotRunException {
     String name = options.require(FIXTURE);
-    // Stays open until the process ends, because classes are loaded from it at any time.
+    // The loader stays open until the process exits, because classes may be loaded from it at any
+    // time.
     URLClassLoader classes =
         new URLClassLoader(
             "fixture",
@@ -46,7 +48,7 @@ public final class FixtureJars {
       throw cannotCreate(name, Objects.requireNonNullElse(e.getCause(), e));
     } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
       throw new CannotRunException(
-          "'%s' is no public %s with a public constructor without parameters: %s"
+          "'%s' is not a public %s with a public no-argument constructor: %s"
               .formatted(name, type.getSimpleName(), e),
           e);
     }

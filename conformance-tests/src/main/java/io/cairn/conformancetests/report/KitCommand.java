@@ -12,10 +12,12 @@ public interface KitCommand {
   /** The word after the program's name, as in {@code storage}. */
   String name();
 
-  /** Its description, in one line. */
+  /** A one-line description of the kit. */
   String summary();
 
-  /** Its own options, one line each, as in {@code --jar FILE the jar with the backend}. */
+  /**
+   * The help lines for the kit's own options, as in {@code --jar FILE the jar with the backend}.
+   */
   List<String> optionLines();
 
   /**

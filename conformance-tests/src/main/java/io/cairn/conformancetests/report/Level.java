@@ -10,9 +10,9 @@ import java.util.Optional;
  * every level.
  */
 public enum Level {
-  /** Half a minute at most: for every build. */
+  /** Takes at most half a minute, and suits every build. */
   SMOKE,
-  /** Five minutes at most: for a release. */
+  /** Takes at most five minutes, and suits a release. */
   FULL;
 
   /** The system property that sets it, {@code cairn.level}. */
@@ -24,20 +24,20 @@ public enum Level {
     return parse(asked)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "-D" + PROPERTY + " is 'smoke' or 'full', not '" + asked + "'"));
+                "-D" + PROPERTY + " must be 'smoke' or 'full', not '" + asked + "'"));
   }
 
-  /** From {@code smoke} or {@code full}. */
+  /** Parses {@code smoke} or {@code full}. */
   public static Optional<Level> parse(String words) {
     return Arrays.stream(values()).filter(level -> level.words().equals(words)).findAny();
   }
 
-  /** As options say it. */
+  /** The name of the level in options. */
   public String words() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** One of two sizes. */
+  /** Returns the size for this level. */
   public int pick(int smoke, int full) {
     return switch (this) {
       case SMOKE -> smoke;

@@ -15,17 +15,16 @@ public final class Options {
   private Options() {}
 
   /**
-   * Takes all arguments as options.
+   * Parses the arguments.
    *
-   * @throws CannotRunException if one is none, or has no value
+   * @throws CannotRunException if an argument is not an option, or has no value
    */
   public static Options parse(List<String> arguments) throws CannotRunException {
     return parse(arguments, Set.of());
   }
 
   /**
-   * Takes all arguments as options. One of the {@code switches} without a value stands for {@code
-   * true}.
+   * Parses the arguments. One of the {@code switches} without a value means {@code true}.
    *
    * @throws CannotRunException if an argument is not an option, or has no value
    */
@@ -35,7 +34,8 @@ public final class Options {
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i) + (switches.contains(arguments.get(i)) ? "=true" : "");
       if (!argument.startsWith("--")) {
-        throw new CannotRunException("'" + argument + "' is no option; options begin with '--'");
+        throw new CannotRunException(
+            "'" + argument + "' is not an option; options begin with '--'");
       }
       int equals = argument.indexOf('=');
       String name = equals < 0 ? argument : argument.substring(0, equals);
@@ -48,12 +48,12 @@ public final class Options {
     return options;
   }
 
-  /** Throws if there is an option with another name than these. */
+  /** Throws if any option is not among {@code names}. */
   public void requireOnly(Set<String> names) throws CannotRunException {
     for (String name : values.keySet()) {
       if (!names.contains(name)) {
         throw new CannotRunException(
-            "no option '" + name + "'; there are " + names.stream().sorted().toList());
+            "unknown option '" + name + "'; the options are " + names.stream().sorted().toList());
       }
     }
   }
@@ -74,6 +74,7 @@ public final class Options {
 
   /** The value of an option that must be given. */
   public String require(String name) throws CannotRunException {
-    return find(name).orElseThrow(() -> new CannotRunException("option '" + name + "' is needed"));
+    return find(name)
+        .orElseThrow(() -> new CannotRunException("option '" + name + "' is required"));
   }
 }

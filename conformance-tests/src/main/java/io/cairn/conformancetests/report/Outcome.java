@@ -3,7 +3,7 @@ package io.cairn.conformancetests.report;
 
 /** The outcome of one rule. */
 public enum Outcome {
-  /** Every test of it passed. */
+  /** Every test of the rule passed. */
   PASSED("passed"),
   /**
    * The subject declares that it lacks the capability, and all tests of the contract for that case
@@ -12,9 +12,9 @@ public enum Outcome {
   DECLINED("refused by declaration"),
   /** Tests failed, as declared by {@link Examination#explain}. */
   EXPLAINED("differs as explained"),
-  /** Some test of it failed. */
+  /** A test of the rule failed. */
   FAILED("failed"),
-  /** No test of it ran to its end. */
+  /** No test of the rule completed. */
   NOT_TESTED("not tested"),
   /** The rule does not apply to a subject with these capabilities. */
   NOT_APPLICABLE("not applicable");

@@ -21,7 +21,7 @@ import java.util.Map;
  * @param began the time of its start
  * @param took its duration
  * @param results one per rule of the catalogue, in its order
- * @param strays failures that belong to no rule, such as a suite that could not begin
+ * @param strays failures that belong to no rule, such as a suite that could not start
  */
 public record Report(
     String kit,
@@ -45,15 +45,15 @@ public record Report(
   }
 
   /**
-   * Whether the subject keeps the contract as far as it was tested: no rule that must be kept
-   * failed, nothing else went wrong, and something was tested at all.
+   * Whether the subject meets the contract as far as it was tested: at least one rule was tested,
+   * no MUST rule failed, and no other failure occurred.
    */
   public boolean conformant() {
     boolean tested = results.stream().anyMatch(result -> result.tests() > 0);
     return tested && strays.isEmpty() && broken(Demand.MUST).isEmpty();
   }
 
-  /** 0 if it conforms, else 1. */
+  /** 0 if the subject conforms, otherwise 1. */
   public int exitCode() {
     return conformant() ? 0 : 1;
   }
@@ -70,7 +70,7 @@ public record Report(
     return new Report(kit, subject, level, all, began, took, results, strays);
   }
 
-  /** The facts of the run for the head of a report, in order. */
+  /** The parameters of the run for the head of a report, in order. */
   Map<String, String> circumstances() {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("kit", kit);
@@ -146,12 +146,12 @@ public record Report(
         .toList();
   }
 
-  /** For programs; the fields are those of this record. */
+  /** The report as JSON, with the fields of this record. */
   public String toJson() {
     return ReportJson.of(this);
   }
 
-  /** For people: one page that needs nothing else. */
+  /** The report as a self-contained HTML page. */
   public String toHtml() {
     return ReportPage.of(this);
   }

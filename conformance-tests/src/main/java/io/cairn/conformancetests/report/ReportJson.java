@@ -87,7 +87,7 @@ final class ReportJson {
     text.append(':');
   }
 
-  /** Between two elements, but neither before the first nor after a name. */
+  /** Writes a comma unless this is the first element of an object or array. */
   private void comma() {
     char last = text.charAt(text.length() - 1);
     if (last != '{' && last != '[') {

@@ -8,13 +8,13 @@ package io.cairn.conformancetests.report;
  * @param demand whether it is a MUST, a SHOULD or a MAY
  * @param sentence the rule in one sentence
  * @param untested the part that no test of the kit covers, and why; empty if there is none
- * @param mistake what is most often wrong where the rule is broken; empty if nothing stands out
+ * @param mistake the most likely cause of a violation; empty if there is none
  */
 public record Rule(String id, Demand demand, String sentence, String untested, String mistake) {
   /** Checks that the sentence is not empty. */
   public Rule {
     if (id.isBlank() || sentence.isBlank()) {
-      throw new IllegalArgumentException("a rule has an id and a sentence, not '" + id + "'");
+      throw new IllegalArgumentException("a rule needs an ID and a sentence, not '" + id + "'");
     }
   }
 

@@ -17,7 +17,7 @@ import org.opentest4j.TestAbortedException;
 public final class RuleExplainer implements TestExecutionExceptionHandler {
   private final Catalogue catalogue;
 
-  /** For the tests of a kit with these rules. */
+  /** Creates an explainer for the tests of a kit with these rules. */
   public RuleExplainer(Catalogue catalogue) {
     this.catalogue = catalogue;
   }

@@ -201,7 +201,7 @@ final class RuleListener implements TestExecutionListener {
     return present == null ? null : present.getParent(child).orElse(null);
   }
 
-  /** From the suite down, without the engine. */
+  /** The path of a test from its suite down, without the JUnit engine. */
   private String path(TestIdentifier test) {
     Deque<String> names = new ArrayDeque<>();
     for (TestIdentifier each = test; each != null; each = parent(each)) {
@@ -232,7 +232,7 @@ final class RuleListener implements TestExecutionListener {
     return text.length() <= max ? text : text.substring(0, max) + " ...";
   }
 
-  /** In the catalogue's order. */
+  /** The results, in the order of the catalogue. */
   synchronized List<RuleResult> results() {
     return catalogue.rules().stream().map(this::result).toList();
   }

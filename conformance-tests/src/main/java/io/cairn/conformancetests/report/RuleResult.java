@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * The result of one rule.
  *
- * @param rule which
- * @param outcome the sum of the rest
+ * @param rule the rule
+ * @param outcome the overall outcome
  * @param tests the number of its completed tests
- * @param notes what was declined, skipped or explained, in words
+ * @param notes what was declined, skipped or explained
  * @param failures the tests that failed
  */
 public record RuleResult(

@@ -111,7 +111,7 @@ public record SubjectJars(List<Path> paths) {
     try (var _ = new JarFile(path.toFile())) {
       return path;
     } catch (IOException e) {
-      throw new CannotRunException("'" + path + "' is no jar:  " + e.getMessage(), e);
+      throw new CannotRunException("'" + path + "' is not a jar: " + e.getMessage(), e);
     }
   }
 

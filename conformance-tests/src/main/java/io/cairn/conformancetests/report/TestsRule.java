@@ -17,6 +17,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface TestsRule {
-  /** Ids of the catalogue; usually one. */
+  /** The IDs of the rules in the catalogue; usually one. */
   String[] value();
 }

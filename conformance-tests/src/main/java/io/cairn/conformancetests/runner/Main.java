@@ -10,7 +10,7 @@ import io.cairn.conformancetests.tls.TlsKit;
 import io.cairn.conformancetests.transport.TransportKit;
 import java.util.List;
 
-/** The kits as a program. */
+/** The command-line entry point of the kits. */
 public final class Main {
   /** Every kit that can be run from a command line. */
   private static final List<KitCommand> COMMANDS =

@@ -25,8 +25,8 @@ final class Runner {
       List.of(
           "--level LEVEL  smoke (the default) or full: more and longer random histories",
           "--seed NUMBER  repeat the random tests with the seed that a report names",
-          "--json FILE    write the report for programs",
-          "--html FILE    write the report for people");
+          "--json FILE    write the report as JSON",
+          "--html FILE    write the report as HTML");
 
   private final List<KitCommand> commands;
   private final PrintStream out;
@@ -67,9 +67,9 @@ final class Runner {
         .findAny()
         .orElseThrow(() ->
             new CannotRunException(
-                "no kit '"
+                "unknown kit '"
                     + name
-                    + "'; there are "
+                    + "'; the kits are "
                     + commands.stream().map(KitCommand::name).toList()));
   }
 
@@ -80,7 +80,7 @@ final class Runner {
     return names;
   }
 
-  /** The options whose line of help shows no value. */
+  /** The options that take no value according to their help lines. */
   private static Set<String> switches(KitCommand command) {
     return command.optionLines().stream()
         .filter(line -> line.matches("\\S+  .*"))
@@ -92,13 +92,13 @@ final class Runner {
     return line.split(" ", 2)[0];
   }
 
-  /** Suites, and the processes they start, read these where they need them. */
+  /** Sets the system properties that suites and their child processes read. */
   private static void prepare(Options options) throws CannotRunException {
     Optional<String> level = options.find("--level");
     if (level.isPresent()) {
       if (Level.parse(level.get()).isEmpty()) {
         throw new CannotRunException(
-            "option '--level' is 'smoke' or 'full', not '" + level.get() + "'");
+            "option '--level' must be 'smoke' or 'full', not '" + level.get() + "'");
       }
       System.setProperty(Level.PROPERTY, level.get());
     }
@@ -107,13 +107,17 @@ final class Runner {
       try {
         Long.decode(seed.get());
       } catch (NumberFormatException e) {
-        throw new CannotRunException("option '--seed' is a number, not '" + seed.get() + "'", e);
+        throw new CannotRunException(
+            "option '--seed' must be a number, not '" + seed.get() + "'", e);
       }
       System.setProperty("cairn.seed", seed.get());
     }
   }
 
-  /** The file of a report. An examination takes long, so a wrong place is refused before it. */
+  /**
+   * Resolves the file of a report. An examination takes a long time, so an invalid path is rejected
+   * first.
+   */
   private static Optional<Path> fileFor(Optional<String> name) throws CannotRunException {
     if (name.isEmpty()) {
       return Optional.empty();

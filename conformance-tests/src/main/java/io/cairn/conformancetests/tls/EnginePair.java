@@ -11,7 +11,7 @@ import javax.net.ssl.SSLException;
 
 /** Two engines that communicate in memory. Not thread-safe. */
 public final class EnginePair {
-  /** More than any handshake needs, so that one without progress ends. */
+  /** More rounds than any handshake needs, so that a stuck handshake terminates. */
   private static final int ROUNDS_MAX = 1000;
 
   private final Side client;
@@ -81,13 +81,13 @@ public final class EnginePair {
     boolean isSent = false;
     for (int i = 0; i < ROUNDS_MAX && come.position() == 0; i++) {
       while (client.step(listener, ignored)) {
-        // Continues until it needs a response.
+        // The engine continues until it needs a response.
       }
       if (!isSent && client.engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
         isSent = client.write(ByteBuffer.wrap(text.getBytes(US_ASCII)), listener);
       }
       while (listener.step(client, come)) {
-        // As above.
+        // The engine continues until it needs a response.
       }
     }
     return new String(come.array(), 0, come.position(), US_ASCII);

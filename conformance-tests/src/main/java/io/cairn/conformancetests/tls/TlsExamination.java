@@ -6,7 +6,7 @@ import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Examines from a program whether a TLS provider keeps the contract. Not thread-safe. */
+/** Runs the TLS kit from a program. Not thread-safe. */
 public final class TlsExamination {
   private final String subject;
   private final TlsFixture fixture;

@@ -6,14 +6,14 @@ import io.cairn.spi.tls.TlsProvider;
 /** Creates the providers to test. */
 public interface TlsFixture {
   /**
-   * A provider that trusts its own authority. Its certificate is for the host name {@code
-   * localhost} and the address {@code 127.0.0.1}, and its listeners require certificates.
+   * A provider that trusts its own CA. Its certificate is for the host name {@code localhost} and
+   * the address {@code 127.0.0.1}, and its listeners require certificates.
    */
   TlsProvider provider();
 
   /**
-   * A similar provider with a certificate of another authority, which {@link #provider} does not
-   * trust. It trusts both authorities.
+   * A similar provider with a certificate from another CA, which {@link #provider} does not trust.
+   * It trusts both CAs.
    */
   TlsProvider stranger();
 

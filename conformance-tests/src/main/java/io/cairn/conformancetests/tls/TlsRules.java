@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the TLS contract, and what of them the suite does not bring about. */
+/** The rules of the TLS contract, with the parts that the suite does not cover. */
 final class TlsRules {
   static final String K1 = "K1";
   static final String K2 = "K2";
@@ -20,8 +20,8 @@ final class TlsRules {
           List.of(
               Rule.must(K1, "opening a role loads its files, or fails and names the cause")
                   .withMistake(
-                      "files are read at the first connection, or an exception of a"
-                          + " library is passed on without the name of the file"),
+                      "files are read at the first connection, or a library's exception is"
+                          + " propagated without the name of the file"),
               Rule.must(K2, "every connection gets a new engine in the mode of its role")
                   .withMistake(
                       "one engine is used for several connections, or a listener gets"

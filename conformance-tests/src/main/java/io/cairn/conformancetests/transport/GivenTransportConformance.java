@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Given;
 import java.time.Duration;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The suite on a transport that was passed to the examination. */
+/** Runs the suite on a transport that was passed to the examination. */
 @ExtendWith(Given.class)
 final class GivenTransportConformance extends TransportConformance {
   private final TransportFixture fixture;

@@ -65,7 +65,7 @@ final class StoreClient implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final StreamObserver<WatchRequest> requests;
 
-    // The stream must know its observer before it exists.
+    // The observer must exist before the stream is opened.
     @SuppressWarnings("this-escape")
     private Watching(ManagedChannel channel) {
       requests = WatchGrpc.newStub(channel).watch(this);

@@ -156,7 +156,7 @@ public abstract class TransportConformance extends TransportSuite {
                   4));
     }
 
-    /** None of these requests could succeed; but the store has to decide that. */
+    /** None of these requests could succeed, but only the store may decide that. */
     @Test
     void invalidRequestsReachStore() throws Exception {
       KVGrpc.KVBlockingStub kv = served().kv();
@@ -291,7 +291,7 @@ public abstract class TransportConformance extends TransportSuite {
 
       Thread draining = Thread.ofPlatform().start(() -> transport.drain(patience.toMillis()));
       StoreClient.Watching watching = client.watch();
-      watching.awaitEnd(patience); // so that it has begun to drain
+      watching.awaitEnd(patience); // the drain has begun by then
       answer.complete(new PutResult(StubStore.HEADER, null));
 
       assertThat(call.get(patience.toSeconds(), TimeUnit.SECONDS).getHeader().getRevision())
@@ -363,12 +363,12 @@ public abstract class TransportConformance extends TransportSuite {
         byte[] noise = new byte[1 + random.nextInt(20_000)];
         random.nextBytes(noise);
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
-          if (random.nextBoolean()) { // as a client of HTTP/2 begins
+          if (random.nextBoolean()) { // the preface of an HTTP/2 client
             socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
           }
           socket.getOutputStream().write(noise);
         } catch (IOException e) {
-          assertThat(e).as("cut off, as it may be").isNotNull();
+          assertThat(e).as("the transport may close the connection").isNotNull();
         }
         assertThat(other.kv().put(put("k")).getHeader().getRevision()).isEqualTo(9);
         store.nextAsked();

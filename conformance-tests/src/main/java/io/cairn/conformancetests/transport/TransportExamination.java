@@ -7,7 +7,7 @@ import io.cairn.conformancetests.report.Report;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Examines from a program whether a transport keeps the contract. Not thread-safe. */
+/** Runs the transport kit from a program. Not thread-safe. */
 public final class TransportExamination {
   private final String subject;
   private final TransportFixture fixture;

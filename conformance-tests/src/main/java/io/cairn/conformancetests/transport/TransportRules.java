@@ -24,8 +24,8 @@ final class TransportRules {
                       "a transport decodes requests and encodes results; all checks are in the"
                           + " store")
                   .withMistake(
-                      "a field is left out or has its default where it was not set,"
-                          + " or the transport refuses what the store would decide")
+                      "a field is dropped or gets a default although it was not set, or "
+                          + "the transport rejects a request that the store should decide")
                   .withUntested(
                       "leases, members, maintenance, authentication: the protocol kit tests them on"
                           + " a whole server"),

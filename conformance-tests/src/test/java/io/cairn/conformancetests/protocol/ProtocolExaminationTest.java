@@ -54,7 +54,7 @@ final class ProtocolExaminationTest {
                 List.of(url),
                 new RunContext(false, Duration.ofSeconds(5), List.of(), ClientTls.DEFAULT, null)))
         .isInstanceOf(CannotRunException.class)
-        .hasMessageStartingWith("no member answers at " + url + ": UNAVAILABLE")
+        .hasMessageStartingWith("no member responds at " + url + ": UNAVAILABLE")
         .message()
         .doesNotContain("\n");
   }
@@ -111,14 +111,14 @@ final class ProtocolExaminationTest {
 
   @Test
   void unreachableServerIsNotExamined() throws Exception {
-    assertCannotRun("'--endpoint' is needed");
+    assertCannotRun("'--endpoint' is required");
     String unused;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       unused = "127.0.0.1:" + socket.getLocalPort();
     }
-    assertCannotRun("an endpoint is http://host:port", "--endpoint", "ftp://" + unused);
-    assertCannotRun("no member answers at " + unused, "--endpoint", unused);
-    assertCannotRun("is 'own' or 'shared'", "--endpoint", unused, "--store", "mine");
+    assertCannotRun("an endpoint must be http://host:port", "--endpoint", "ftp://" + unused);
+    assertCannotRun("no member responds at " + unused, "--endpoint", unused);
+    assertCannotRun("must be 'own' or 'shared'", "--endpoint", unused, "--store", "mine");
     assertCannotRun("does not use https", "--endpoint", "http://" + unused, "--cacert=ca.pem");
     assertCannotRun(
         "cannot read certificates from 'absent.pem'", "--endpoint", unused, "--cacert=absent.pem");

@@ -130,38 +130,44 @@ final class RunnerTest {
 
   @Test
   void startFailureIsOneLine() throws IOException {
-    Path noise = Files.writeString(folder.resolve("noise.jar"), "this is no jar");
+    Path noise = Files.writeString(folder.resolve("noise.jar"), "this is not a jar");
     Path empty = Files.createDirectories(folder.resolve("empty"));
     Path right = JarOfBackend.write(folder.resolve("right.jar"), null);
     Path foreign = JarOfBackend.write(folder.resolve("other.jar"), "P2_MADE_FOR_ANOTHER_VERSION");
     Path lost = JarOfBackend.write(folder.resolve("lost.jar"), null, "com.example.Nowhere");
 
-    refused("'--jar' is needed", "storage");
+    refused("'--jar' is required", "storage");
     refused("cannot read '", "storage", "--jar", folder.resolve("absent.jar"));
-    refused("is no jar", "storage", "--jar", noise);
+    refused("is not a jar", "storage", "--jar", noise);
     refused("has no jars", "storage", "--jar", empty);
-    refused("no storage backend 'x'; there are [model]", "storage", "--jar", right, "--backend=x");
-    refused("made for version 17", "storage", "--jar", foreign);
+    refused(
+        "unknown storage backend 'x'; the backends are [model]",
+        "storage",
+        "--jar",
+        right,
+        "--backend=x");
+    refused("built for version 17", "storage", "--jar", foreign);
     refused("com.example.Nowhere", "storage", "--jar", lost);
-    refused("'--level' is 'smoke' or 'full', not 'all'", "storage", "--level", "all");
-    refused("'--seed' is a number", "storage", "--seed", "x");
-    refused("no option '--jars'; there are [--backend, --html,", "storage", "--jars", right);
+    refused("'--level' must be 'smoke' or 'full', not 'all'", "storage", "--level", "all");
+    refused("'--seed' must be a number", "storage", "--seed", "x");
+    refused(
+        "unknown option '--jars'; the options are [--backend, --html,", "storage", "--jars", right);
     refused("option '--jar' needs a value", "storage", "--jar");
-    refused("'x.jar' is no option", "storage", "x.jar");
-    refused("'--power-cuts' is a number", "storage", "--jar", right, "--power-cuts=-1");
+    refused("'x.jar' is not an option", "storage", "x.jar");
+    refused("'--power-cuts' must be a number", "storage", "--jar", right, "--power-cuts=-1");
     refused("has no jars", "transport", "--jar", empty, "--fixture", "Any");
     refused(
         "com/example/Library; add the missing library",
         "transport",
         "--fixture",
         IncompleteFixture.class.getName());
-    refused("no kit 'stores'; there are [", "stores");
+    refused("unknown kit 'stores'; the kits are [", "stores");
     refused("cannot write the report to", "storage", "--jar", right, "--html", folder);
     refused("cannot write the report to", "storage", "--jar", right, "--json", noise + "/x.json");
-    refused("option '--fixture' is needed", "consensus", "--jar", right);
+    refused("option '--fixture' is required", "consensus", "--jar", right);
     refused("no class 'com.example.Nowhere'", "consensus", "--fixture", "com.example.Nowhere");
-    refused("is no public ConsensusFixture", "consensus", "--fixture", "java.lang.String");
-    refused("is no public TransportFixture", "transport", "--fixture", "java.lang.Object");
+    refused("is not a public ConsensusFixture", "consensus", "--fixture", "java.lang.String");
+    refused("is not a public TransportFixture", "transport", "--fixture", "java.lang.Object");
   }
 
   @Test

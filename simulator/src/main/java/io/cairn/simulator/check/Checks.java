@@ -16,10 +16,10 @@ public final class Checks {
   private Checks() {}
 
   /**
-   * The result.
+   * The result of the checks.
    *
-   * @param violations the violations, none if the history is correct
-   * @param components the verdicts of the search, by component; empty if there was no search
+   * @param violations the violations; empty if the history is correct
+   * @param components the search's verdict on each component; empty if there was no search
    */
   public record Found(List<Violation> violations, List<SearchCheck.Component> components) {}
 

@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys of a request, as ranges.
+ * The key ranges that a request uses.
  *
- * @param touched all of them
- * @param written those that it may change
- * @param compared those that decide its effect
+ * @param touched all ranges that it reads or writes
+ * @param written the ranges that it may change
+ * @param compared the ranges that determine its effect
  */
 record Footprint(List<KeyRange> touched, List<KeyRange> written, List<KeyRange> compared) {
 
@@ -56,7 +56,7 @@ record Footprint(List<KeyRange> touched, List<KeyRange> written, List<KeyRange> 
     }
   }
 
-  /** Whether {@code later} has another effect or result if this request precedes it. */
+  /** Whether running this request first can change the effect or the result of {@code later}. */
   boolean mattersTo(Footprint later) {
     return overlap(written, later.touched) || overlap(compared, later.written);
   }

@@ -27,7 +27,7 @@ final class KeyHistories {
 
   private final NavigableMap<Bytes, List<Version>> byKey = new TreeMap<>();
 
-  /** Sets the state of a key from a revision on, which is the newest; null for a deletion. */
+  /** Records the newest version of a key; a null value is a deletion. */
   void set(Bytes key, long revision, @Nullable KeyValue value) {
     List<Version> versions = byKey.computeIfAbsent(key, _ -> new ArrayList<>());
     if (!versions.isEmpty() && versions.getLast().revision() == revision) {
@@ -44,7 +44,7 @@ final class KeyHistories {
 
   private static @Nullable KeyValue valueAt(List<Version> versions, long at) {
     if (versions.getLast().revision() <= at) {
-      return versions.getLast().value(); // The newest version, which most reads need.
+      return versions.getLast().value(); // Most reads need the newest version.
     }
     int low = 0;
     int high = versions.size();
@@ -133,7 +133,8 @@ final class KeyHistories {
       case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
       case MOD -> Comparator.comparingLong(KeyValue::modRevision);
       case VALUE -> Comparator.comparing(KeyValue::value);
-      case UNKNOWN -> throw new IllegalArgumentException("refused before");
+      case UNKNOWN ->
+          throw new IllegalArgumentException("the request should have been refused earlier");
     };
   }
 }

@@ -40,16 +40,16 @@ final class KeyState {
   /**
    * The revision at which an operation takes effect.
    *
-   * @param known the revision, or 0
-   * @param above if it is unknown, it is more than this
-   * @param upTo and at most this
+   * @param known the revision, or 0 if it is unknown
+   * @param above the exclusive lower bound of an unknown revision
+   * @param upTo the inclusive upper bound of an unknown revision
    */
   record When(long known, long above, long upTo) {}
 
   /** The keys that are present; never changed. */
   private final NavigableMap<Bytes, Cell> cells;
 
-  /** The sum of the prints of all cells. */
+  /** The sum of the hashes of all cells. */
   private final long cellsPrint;
 
   /** The highest revision in any response so far. */
@@ -92,12 +92,12 @@ final class KeyState {
     return z ^ (z >>> 31);
   }
 
-  /** Equal for equal states; different states collide with a probability of 1 in 2^64. */
+  /** A hash of the state. Two different states collide with a probability of 1 in 2^64. */
   long print() {
     return mix(cellsPrint) + mix(revision);
   }
 
-  /** Whether the two states differ by no change of a key. */
+  /** Whether no key has changed between the two states. */
   @SuppressWarnings("ReferenceEquality") // Every change creates new cells.
   boolean holdsTheSame(KeyState other) {
     return cells == other.cells;
@@ -121,7 +121,7 @@ final class KeyState {
       case Call.Range(RangeRequest range) -> single(step.range(range, (RangeResult) response));
       case Call.Txn(TxnRequest txn) -> txn(txn, (TxnResult) response, when, searchPruning);
       case Call.Compact _, Call.Grant _, Call.Revoke _, Call.KeepAlive _ ->
-          throw new IllegalArgumentException("not about keys: " + operation);
+          throw new IllegalArgumentException("not a key-value operation: " + operation);
     };
   }
 
@@ -187,7 +187,7 @@ final class KeyState {
           case VERSION -> cell.version();
           case CREATE -> cell.createRevision();
           case MOD -> cell.modRevision();
-          // Components with leases are left out.
+          // The search skips components with leases.
           case LEASE -> 0;
           case VALUE, UNKNOWN -> UNKNOWN;
         };
@@ -229,10 +229,10 @@ final class KeyState {
     private final long knownRevision;
     private final SearchPruning searchPruning;
 
-    /** A changed key without a known revision has one above this. */
+    /** The exclusive lower bound for a change whose revision is unknown. */
     private long above;
 
-    /** The cells of the state before, until the first change. */
+    /** Shares the cells of the previous state until the first change. */
     private NavigableMap<Bytes, Cell> working;
 
     private long print;
@@ -307,7 +307,7 @@ final class KeyState {
         Bytes previous = response.prevKv();
         possible &= previous == null ? old == null : old != null && shows(previous, old);
       }
-      // A change needs a revision of its own.
+      // Every change needs a new revision.
       possible &= knownRevision == 0 || knownRevision > before.revision;
       return this;
     }
@@ -383,7 +383,7 @@ final class KeyState {
                 inner == null ? null : inner.results());
           }
           case io.cairn.spi.store.Operation.Missing _ ->
-              throw new IllegalArgumentException("refused before");
+              throw new IllegalArgumentException("the request should have been refused earlier");
         }
       }
     }

@@ -67,7 +67,7 @@ public final class LeaseCheck {
       double clockRateMax,
       List<Violation> violations) {
     for (LeasePromise promise : promises) {
-      // Another lease may have had the id before; only later requests concern this one.
+      // An earlier lease may have had the same ID; only later requests concern this one.
       boolean about =
           promise.grant()
               ? promise.returnedNanos() >= grantedNanos
@@ -75,8 +75,8 @@ public final class LeaseCheck {
       if (!about) {
         continue;
       }
-      // A promise that arrived after the end of the lease was made before it, but only one that had
-      // arrived before the end can have been relied on.
+      // A response that arrived after the lease expired was sent before the expiry, but no client
+      // can have relied on it.
       long until =
           promise.calledNanos() + (long) (promise.ttlSeconds() * NANOS_PER_SECOND / clockRateMax);
       if (promise.returnedNanos() < expiry.appliedNanos() && expiry.appliedNanos() < until) {

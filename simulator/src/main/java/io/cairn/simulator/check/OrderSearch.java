@@ -40,7 +40,7 @@ final class OrderSearch {
   /** The number of certain operations that have not taken effect yet. */
   private int missing;
 
-  /** The number of operations with unknown outcome that were assumed to have taken effect. */
+  /** The number of operations with an unknown outcome that are assumed to have taken effect. */
   private int guessed;
 
   private long steps;
@@ -65,8 +65,8 @@ final class OrderSearch {
       nodes.add(call);
       certain += call.isCertain() ? 1 : 0;
     }
-    // At the same instant calls come first, so that operations that touch in one point may go
-    // either way.
+    // At the same instant, calls sort before returns, so that two operations that meet at one point
+    // count as concurrent.
     nodes.sort(
         Comparator.comparingLong(Node::atNanos).thenComparingInt(node -> node.isCall ? 0 : 1));
     Node head = new Node(new Judged(EMPTY, Footprint.of(EMPTY.call())), null, searchPruning);
@@ -80,9 +80,9 @@ final class OrderSearch {
   }
 
   /**
-   * Searches, once.
+   * Runs the search. Call it only once.
    *
-   * @param stepsMax the number of steps after which it gives up
+   * @param stepsMax the number of steps after which the search gives up
    */
   Verdict run(long stepsMax) {
     if (missing == 0) {
@@ -110,12 +110,13 @@ final class OrderSearch {
   }
 
   /**
-   * The operations that may take effect next: those called before the first return of one that has
-   * not taken effect. Responses contain revisions, which never decrease: so of the certain
-   * operations only those with the lowest revision can be next, and of these those first that
-   * change something. Operations with unknown outcome may never take effect, so they are tried
-   * last, the latest call first; and only if there is a free revision for them, and they affect a
-   * later operation.
+   * Returns the operations that may take effect next, which are those called before the first
+   * return of a pending operation.
+   *
+   * <p>Revisions in responses never decrease. Among the operations that certainly took effect, only
+   * those with the lowest revision qualify, and writes come first. Operations with an unknown
+   * outcome are tried last, latest call first, and only if a revision is free for them and they
+   * affect a later operation.
    */
   private Candidates candidates() {
     List<Node> certain = new ArrayList<>();
@@ -141,8 +142,8 @@ final class OrderSearch {
   }
 
   /**
-   * The operations of {@code unknown} that affect the next ones, directly or through others; the
-   * rest may as well take effect later.
+   * Returns the operations of {@code unknown} that affect the next ones, directly or indirectly.
+   * The others can take effect later.
    */
   private static List<Node> relevant(List<Node> next, List<Node> unknown) {
     List<Node> mattering = new ArrayList<>(next);
@@ -187,8 +188,8 @@ final class OrderSearch {
   }
 
   /**
-   * Orders the operations with unknown outcome: first those after which a certain operation becomes
-   * possible.
+   * Sorts the operations with an unknown outcome so that those which enable an answered operation
+   * come first.
    */
   private void orderUnknownByUse(Frame frame) {
     List<Node> certain = frame.candidates.subList(0, frame.certain);
@@ -231,20 +232,20 @@ final class OrderSearch {
     node.putBack();
   }
 
-  /** A call, or the return of one, in the order of time. */
+  /** The call or the return of an operation, in a list ordered by time. */
   private static final class Node {
     final Operation operation;
     final @Nullable Node returns;
     final boolean isCall;
     final Footprint footprint;
 
-    /** Different for every operation; sums of these identify sets. */
+    /** A hash of the operation. The sum of such hashes identifies a set of operations. */
     final long print;
 
     /** The revision from the response, or derived from other responses; 0 if unknown. */
     final long revision;
 
-    /** Its revision is higher than this, if it changes anything. */
+    /** The exclusive lower bound of the operation's revision, if it changes anything. */
     final long knownBefore;
 
     final boolean changes;
@@ -316,11 +317,11 @@ final class OrderSearch {
   }
 
   /**
-   * The operations that may be next.
+   * The operations that may take effect next.
    *
-   * @param nodes the certain ones first
-   * @param certain the number of these
-   * @param lowest their revision, which no operation with unknown outcome may exceed
+   * @param nodes the operations, beginning with those that certainly took effect
+   * @param certain how many of them certainly took effect
+   * @param lowest their revision, which no operation with an unknown outcome may exceed
    */
   private record Candidates(List<Node> nodes, int certain, long lowest) {}
 

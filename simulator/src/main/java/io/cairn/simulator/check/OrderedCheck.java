@@ -30,45 +30,43 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check in linear time: with the log known, there is one right answer to every write, and few
- * to every read.
+ * Checks a history in linear time. Once the log is known, every write has one correct response and
+ * every read has only a few.
  *
- * <p>The log is replayed through the model. What was answered must be in the log once and have the
- * model's answer, field by field; what was refused must not be in it, or refused by the model for
- * the same reason; what is unknown is in it once or not at all. Then time: of two operations one
- * after the other the later has the later entry and no smaller revision, and a linearizable read
- * shows the state of a revision between the highest that had been returned before it was asked for
- * and the highest there was when it was answered.
+ * <p>The log is replayed through the model. A successful write must be in the log once, and its
+ * response must equal the model's. A refused write must be absent from the log, or be refused by
+ * the model for the same reason. A write with an unknown outcome is in the log at most once.
+ *
+ * <p>Real-time order is checked next. If one operation returns before another is called, the second
+ * has a later entry and no lower revision. A linearizable read shows a revision between the highest
+ * that any client had seen at its call and the highest that existed at its return.
  */
 @OnLane("owner")
 public final class OrderedCheck {
   private final List<LogEntry> log;
   private final List<Operation> operations;
 
-  /** Those that were answered, by when. */
+  /** The operations that got a response, ordered by return time. */
   private final List<Operation> byReturn;
 
   private final StoreModel model;
   private final List<Violation> violations = new ArrayList<>();
 
-  // Both only looked up, by operation: what the model answers, and the entry that it is in.
+  // The model's response and the log entry of each operation. Neither map is iterated.
   private final Map<Long, Object> answers = new HashMap<>();
   private final Map<Long, Long> indexes = new HashMap<>();
 
-  /**
-   * The revision and the compact revision that were there at a time, by when the first member had
-   * them.
-   */
+  /** The revision and the compact revision over time, as of the first member to reach them. */
   private final Timeline revisions = new Timeline();
 
   private final Timeline floors = new Timeline();
 
-  /** The highest revision and floor that clients had been answered, by when. */
+  /** The highest revision and compact revision that clients had seen, over time. */
   private final Timeline returned = new Timeline();
 
   private final Timeline compacted = new Timeline();
 
-  /** All states of users and roles, and which of them there was at a time. */
+  /** All states of users and roles, and which of them was current at each time. */
   private final List<AccessState> accessStates = new ArrayList<>();
 
   private final Timeline access = new Timeline();
@@ -85,10 +83,10 @@ public final class OrderedCheck {
   }
 
   /**
-   * What was found.
+   * The result of the check.
    *
    * @param model the store after the whole log
-   * @param violations what is wrong, none if all is well
+   * @param violations the violations; empty if the history is correct
    */
   public record Found(StoreModel model, List<Violation> violations) {}
 
@@ -124,7 +122,8 @@ public final class OrderedCheck {
       if (model.revision() > before + 1) {
         violated("I8", "entry " + entry.index() + " raised the revision by more than one");
       }
-      // Members apply in order; what the first to apply saw may be noted a moment later.
+      // Members apply entries in order, but the first member's apply time may be recorded slightly
+      // late.
       latest = Math.max(latest, entry.appliedNanos());
       revisions.set(latest, model.revision());
       floors.set(latest, model.compactRevision());
@@ -163,7 +162,8 @@ public final class OrderedCheck {
           }
         }
         case Outcome.No(Reason reason) -> compareRefusal(operation, reason);
-        case Outcome.Unknown _ -> {} // Once or absent; that it is not there twice is checked above.
+        case Outcome.Unknown
+                _ -> {} // The operation may be in the log or not; duplicates were checked above.
       }
     }
   }
@@ -195,7 +195,7 @@ public final class OrderedCheck {
   private void compareWrite(Operation operation, Object response) {
     Object expected = answers.get(operation.number());
     if (expected == null) {
-      violated("G3", "answered, and not in the log: " + operation);
+      violated("G3", "succeeded but is not in the log: " + operation);
     } else if (!sameAnswer(operation, expected, response)) {
       violated("A", "expected " + expected + " for " + operation);
     }
@@ -207,10 +207,10 @@ public final class OrderedCheck {
       if (operation.call().isRead()) {
         compareRefusedRead(operation, reason);
       }
-      return; // Refused before it came into the log.
+      return; // The operation was refused before it entered the log.
     }
     if (!expected.equals(reason)) {
-      violated("G5", "refused, and yet the log says " + expected + ": " + operation);
+      violated("G5", "refused, although the log says " + expected + ": " + operation);
     }
   }
 
@@ -223,13 +223,19 @@ public final class OrderedCheck {
         && (range.revision() <= 0 || range.revision() >= compactRevision)) {
       violated(
           "A",
-          "nothing has been compacted there, only up to " + compactRevision + ": " + operation);
+          "refused as compacted, but the compact revision is only "
+              + compactRevision
+              + ": "
+              + operation);
     }
     if (reason instanceof Reason.FutureRevision
         && !range.serializable()
         && range.revision() <= revisions.at(operation.calledNanos(), 1)
         && range.revision() <= before(returned, operation, 0)) {
-      violated("I9", "that revision had been returned already: " + operation);
+      violated(
+          "I9",
+          "refused as a future revision, but a client had already seen that revision: "
+              + operation);
     }
   }
 
@@ -238,7 +244,13 @@ public final class OrderedCheck {
     long highest = revisions.at(operation.returnedNanos(), 1);
     if (shown > highest) {
       violated(
-          "G6", "revision " + shown + " did not exist yet, only " + highest + ": " + operation);
+          "G6",
+          "revision "
+              + shown
+              + " did not exist yet; the highest was "
+              + highest
+              + ": "
+              + operation);
       return;
     }
     Object expected =
@@ -263,7 +275,7 @@ public final class OrderedCheck {
         case Call.Range(RangeRequest range) -> checkPermission(operation, range);
         case Call.Txn(TxnRequest txn) -> checkPermission(operation, txn);
         default -> {
-          // Refused above.
+          // The refusal was checked above.
         }
       }
     }
@@ -271,7 +283,7 @@ public final class OrderedCheck {
         && !range.serializable()
         && range.revision() > 0
         && range.revision() < before(compacted, operation, -1)) {
-      violated("A", "reads what had been compacted already: " + operation);
+      violated("A", "read a revision that was already compacted: " + operation);
     }
   }
 
@@ -289,7 +301,7 @@ public final class OrderedCheck {
     violated("P1", "answered without permission: " + operation);
   }
 
-  /** Notes by when which revision had been returned, and which compaction acknowledged. */
+  /** Records when each revision was first returned and each compaction first acknowledged. */
   private void noteReturns() {
     long revision = 0;
     long compactRevision = -1;
@@ -303,7 +315,7 @@ public final class OrderedCheck {
     }
   }
 
-  /** What held when an operation was called. */
+  /** Returns the value of {@code history} at the time of the operation's call. */
   private static long before(Timeline history, Operation operation, long otherwise) {
     return history.at(operation.calledNanos() - 1, otherwise);
   }
@@ -336,17 +348,20 @@ public final class OrderedCheck {
       }
       long own = indexes.getOrDefault(operation.number(), Long.MAX_VALUE);
       if (own < index) {
-        violated("G1", operation + " is in the log before " + last + ", which had returned");
+        violated(
+            "G1", operation + " is in the log before " + last + ", which had already returned");
       }
       boolean linearizable =
           !operation.call().isSerializable() && !(operation.call() instanceof Call.KeepAlive);
       if (linearizable && revisionOf(operation) < revision) {
-        violated("I9", operation + " shows less than " + highest + ", which had returned");
+        violated(
+            "I9",
+            operation + " shows a revision below " + highest + ", which a client had already seen");
       }
     }
   }
 
-  /** The revision in the header of the answer. */
+  /** The revision in the response header. */
   static long revisionOf(Operation operation) {
     return operation.outcome() instanceof Outcome.Ok(Object response)
         ? header(response).revision()
@@ -366,7 +381,7 @@ public final class OrderedCheck {
     };
   }
 
-  /** Equal but for what the model cannot know: the member that answered, and the term. */
+  /** Compares two responses, ignoring the member and the term, which the model cannot know. */
   private static boolean sameAnswer(Operation operation, Object expected, Object response) {
     if (expected instanceof Reason) {
       return false;

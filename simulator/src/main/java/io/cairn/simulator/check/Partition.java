@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Divides keys into components: keys that some request uses together, directly or through others.
+ * Divides keys into components. Two keys are in one component if a chain of requests connects them.
  */
 @OnLane("owner")
 final class Partition {
-  /** All keys that are named anywhere, in order. */
+  /** All keys that any request names, in order. */
   private final List<Bytes> keys;
 
-  /** Another key of the same component, by key; its root is its own. */
+  /** The parent of each key in a union-find forest; a root is its own parent. */
   private final int[] parents;
 
   Partition(List<Footprint> footprints) {
@@ -55,7 +55,7 @@ final class Partition {
     return root;
   }
 
-  /** The component of a key that is named. */
+  /** Returns the component of a key that some request names. */
   int of(Bytes key) {
     return root(at(key));
   }

@@ -52,7 +52,7 @@ public final class RaftDecisions {
    */
   public record ReadStart(long step, long commit) {}
 
-  /** What is known of one process. */
+  /** The state of one member's process. */
   private static final class CoreProcess {
     private Position last;
     private Configuration configuration;
@@ -60,10 +60,10 @@ public final class RaftDecisions {
     /** Null before the first step. */
     private @Nullable RoleView role;
 
-    /** The first entry that it appended as the leader of its term. */
+    /** The first entry that the member appended as the leader of its term. */
     private long firstOfTerm;
 
-    /** The candidate that it voted for, by term. */
+    /** The candidate that the member voted for, by term. */
     private final Map<Long, Long> votes = new TreeMap<>();
 
     CoreProcess(Position last, Configuration configuration) {
@@ -79,7 +79,7 @@ public final class RaftDecisions {
   private final Consumer<Violation> found;
   private final Map<Long, CoreProcess> processes = new TreeMap<>();
 
-  // Only looked up.
+  // This map is never iterated.
   private final Map<Campaign, Position> candidates = new HashMap<>();
   private final Map<Campaign, Set<Long>> voters = new HashMap<>();
 
@@ -97,7 +97,7 @@ public final class RaftDecisions {
     this.found = found;
   }
 
-  /** The core of a member starts. */
+  /** Records that the core of a member has started. */
   public void started(long member, Recovered recovered) {
     List<Entry> entries = recovered.entries();
     Position last =
@@ -107,7 +107,7 @@ public final class RaftDecisions {
     processes.put(member, new CoreProcess(last, recovered.configuration()));
   }
 
-  /** A core has made a step. */
+  /** Checks the effects of one step of a core. */
   public void stepped(RaftCore core, Effects effects) {
     steps++;
     CoreProcess process = process(core.self());
@@ -209,23 +209,23 @@ public final class RaftDecisions {
     }
   }
 
-  /** A read starts now. */
+  /** Records that a read starts now. */
   public ReadStart readStarts() {
     return new ReadStart(steps, commit);
   }
 
   /**
-   * A member answers a read. No later leader can have existed at its start if a quorum was still in
-   * this member's term afterwards, and only a message can have proved that.
+   * Checks the read index that a member returns. The index is safe only if a quorum was still in
+   * this member's term after the read started, and only a message can prove that.
    */
   public void readAnswered(long member, ReadStart start, long index) {
     CoreProcess process = processes.get(member);
     if (process == null || process.role == null) {
-      return; // The consensus engine has no core.
+      return; // The consensus engine does not expose a core.
     }
     long term = process.role.term();
     if (process.leadsIn(term) && process.configuration.isSoleVoter(member)) {
-      return; // It needs no confirmation, and may ignore entries that it has not applied.
+      return; // A sole voter needs no confirmation, and may ignore entries that it has not applied.
     }
     if (index < start.commit()) {
       violated(

@@ -97,7 +97,7 @@ public final class Rights {
     return covers(user, Permission.Kind.WRITE, range) && (!returnsPrevious || mayRead(user, range));
   }
 
-  /** The first key that is not covered can only be the first of the range or follow a grant. */
+  /** The first uncovered key is either the start of the range or the end of a grant. */
   private boolean covers(String user, Permission.Kind kind, KeyRange range) {
     if (!enabled || assignments.contains(new Assignment(user, Users.ROOT))) {
       return true;

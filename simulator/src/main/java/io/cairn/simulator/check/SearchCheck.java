@@ -26,13 +26,13 @@ import java.util.TreeMap;
 public final class SearchCheck {
   /** The verdict on a component. */
   public enum Verdict {
-    /** There is an order. */
+    /** A valid order exists. */
     OK,
-    /** There is none. */
+    /** No valid order exists. */
     VIOLATION,
-    /** The search was given up. */
+    /** The search reached its step limit. */
     UNDECIDED,
-    /** The component cannot be checked by histories alone. */
+    /** The component cannot be checked from the history alone. */
     LEFT_OUT
   }
 

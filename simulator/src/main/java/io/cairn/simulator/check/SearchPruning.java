@@ -28,14 +28,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Facts that the responses of a history imply about other operations. A search that uses them from
- * the beginning does not follow orders far that a later response rules out:
+ * Facts about operations that follow from the responses in a history. The search uses them to
+ * discard early the orders that a later response would rule out:
  *
  * <ul>
- *   <li>an answered change has its revision to itself;
- *   <li>a value that is written only once tells when an unanswered put of it took effect;
- *   <li>a key-value that was read at a revision had not been overwritten or deleted before, has
- *       always had its version, and its key has existed since its create revision.
+ *   <li>no other change has the revision of an acknowledged change;
+ *   <li>a value that is written only once shows when an unacknowledged put of it took effect;
+ *   <li>a key-value that was read at a revision was not overwritten or deleted before that
+ *       revision, its version is fixed, and its key has existed since its create revision.
  * </ul>
  */
 @OnLane("owner")
@@ -62,12 +62,12 @@ final class SearchPruning {
     }
   }
 
-  /** Of a part: long values, which are read again and again, differ where they begin. */
+  /** Hashes only a prefix, because long values are read often and differ in their first bytes. */
   private static int hashOf(Bytes value) {
     return value.slice(0, Math.min(value.length(), HASHED_BYTES)).hashCode();
   }
 
-  /** Revisions that answered changes have. */
+  /** The revisions of acknowledged changes. */
   private final BitSet taken = new BitSet();
 
   // All maps are only used for look-ups, never iterated.
@@ -143,7 +143,10 @@ final class SearchPruning {
         : revision;
   }
 
-  /** The highest revision that was known when an operation was called; its own is higher. */
+  /**
+   * The highest revision that was known when an operation was called. The operation's revision is
+   * higher.
+   */
   long knownBefore(Operation operation) {
     Map.Entry<Long, Long> entry = known.lowerEntry(operation.calledNanos());
     return entry == null ? 0 : entry.getValue();
@@ -179,7 +182,9 @@ final class SearchPruning {
     return lastSeen.getOrDefault(new Written(key, modRevision), 0L);
   }
 
-  /** As above for a value that was written at an unknown revision. */
+  /**
+   * The last revision at which a value certainly existed, if the revision of its write is unknown.
+   */
   long lastSeen(Bytes key, Bytes value, long version) {
     return putAgain.contains(new Valued(key, value))
         ? 0
@@ -312,7 +317,7 @@ final class SearchPruning {
       case PutRequest request -> {
         Valued valued = new Valued(request.key(), request.value());
         long seen = firstSeenMods.getOrDefault(valued, 0L);
-        // An operation that keeps the value gives it another revision.
+        // A put that keeps the value still changes its revision.
         boolean certain =
             !request.ignoreValue()
                 && !keptValues.contains(request.key())

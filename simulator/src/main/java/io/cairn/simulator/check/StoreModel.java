@@ -47,14 +47,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as simple as can be: every key with all it ever was. It is fed the commands of the log
- * and says what their answers must be, and what a read at any revision must show. Requests are
- * taken to have passed the checks that do not look at the state.
+ * A minimal model of the store that keeps every version of every key. It applies the commands of
+ * the log, and computes their responses and the result of a read at any revision. It assumes that
+ * requests have passed the checks that do not depend on the state.
  *
- * <p>Rules that are easily forgotten: compares, also of nested transactions, look at the state
- * before the outer transaction; reads inside a transaction see its earlier writes; a comparison of
- * a value with an absent key is false; deleting nothing does not raise the revision; an empty store
- * is at revision 1.
+ * <p>Some rules are easy to overlook. Comparisons, including those of nested transactions, see the
+ * state before the outer transaction. Reads inside a transaction see its earlier writes. Comparing
+ * the value of an absent key is false. A deletion that matches nothing does not raise the revision.
+ * An empty store is at revision 1.
  */
 @OnLane("owner")
 public final class StoreModel {
@@ -62,30 +62,30 @@ public final class StoreModel {
   private final KeyHistories keys = new KeyHistories();
   private final NavigableMap<Long, List<Watching.Event>> events = new TreeMap<>();
 
-  /** The same for each key. */
+  /** The events of each key, by revision. */
   private final Map<Bytes, NavigableMap<Long, List<Watching.Event>>> eventsByKey =
-      new HashMap<>(); // Only looked up.
+      new HashMap<>(); // never iterated
 
   private final NavigableMap<Long, Long> leases = new TreeMap<>();
 
   /**
-   * The real one, which members must follow whatever state they have recovered or were sent. {@link
-   * OrderedCheck} compares its decisions with those of {@link #rights}.
+   * The production implementation, which members must match whatever state they have recovered or
+   * received. {@link OrderedCheck} compares its decisions with those of {@link #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
 
   private Rights rights = Rights.NONE;
 
-  /** Members that have no space. */
+  /** The members with a NOSPACE alarm. */
   private final Set<Long> noSpace = new TreeSet<>();
 
-  /** By id: the entry that granted the newest lease of that id. */
-  private final Map<Long, Long> grants = new HashMap<>(); // Only looked up.
+  /** The entry that most recently granted each lease ID. */
+  private final Map<Long, Long> grants = new HashMap<>(); // never iterated
 
   private long revision = 1;
   private long compactRevision = -1;
 
-  // The entry that is being applied: events of revision + 1.
+  // The events of the entry being applied, which belong to the next revision.
   private List<Watching.Event> changes = new ArrayList<>();
 
   /** An empty store of a cluster. */
@@ -114,8 +114,8 @@ public final class StoreModel {
   }
 
   /**
-   * The changes by revision, in the order in which a watcher sees them: at least of the revisions
-   * that concern the range.
+   * Returns events by revision, in the order in which a watcher sees them. The result includes at
+   * least the revisions that concern the range.
    */
   NavigableMap<Long, List<Watching.Event>> eventsNear(KeyRange range) {
     return range.isSingle()
@@ -123,7 +123,7 @@ public final class StoreModel {
         : events;
   }
 
-  /** A header as a member would write it; its term is not the model's to know. */
+  /** Returns a response header without a term, which the model cannot know. */
   private ResponseHeader header(long at) {
     return new ResponseHeader(clusterId, 0, at, 0);
   }
@@ -131,7 +131,7 @@ public final class StoreModel {
   /**
    * Applies a command.
    *
-   * @param identity in whose name
+   * @param identity the user who sent it
    * @param index the index of its entry
    * @param term the term of its entry
    * @return the result, or a {@link Reason}
@@ -151,7 +151,7 @@ public final class StoreModel {
       case Command.Txn(TxnRequest txn) -> rejectionFor(txn, identity);
       case Command.LeaseRevoke(long id, long decidedInTerm, long _) ->
           decidedInTerm == 0 ? rejectionToWriteKeysOf(id, identity) : null;
-      // Members compact by themselves, too, and then in the name of no user.
+      // Automatic compaction has no user.
       case Command.Compaction _ ->
           identity.equals(Identity.ANONYMOUS)
               ? null
@@ -219,7 +219,7 @@ public final class StoreModel {
     return switch (command) {
       case Command.Put(PutRequest put) ->
           entry(() -> {
-            // A transaction looks at them the other way round.
+            // A transaction makes these checks in the opposite order.
             checkLease(put);
             checkPresence(put);
             return put(put, header(revision + 1));
@@ -272,7 +272,7 @@ public final class StoreModel {
   }
 
   /**
-   * What a read shows when the store is at {@code now}.
+   * Executes a read against the store at revision {@code now}.
    *
    * @return the result, or a {@link Reason}
    */
@@ -283,7 +283,7 @@ public final class StoreModel {
     return keys.range(range, range.revision() <= 0 ? now : range.revision(), header(now));
   }
 
-  /** What a transaction of nothing but reads shows when the store is at {@code now}. */
+  /** Executes a read-only transaction against the store at revision {@code now}. */
   public Object readAt(long now, TxnRequest txn) {
     boolean succeeded = holds(txn, now);
     List<OperationResult> results = new ArrayList<>();
@@ -458,7 +458,7 @@ public final class StoreModel {
     };
   }
 
-  /** As etcd does: the operations of the chosen branches in their order. */
+  /** Checks the operations of the chosen branches in order, as etcd does. */
   private void checkChosen(TxnRequest txn) {
     List<Operation> chosen = new ArrayList<>();
     collectChosen(txn, chosen);
@@ -507,13 +507,14 @@ public final class StoreModel {
                   succeeded,
                   execute(succeeded ? nested.success() : nested.failure()));
             }
-            case Operation.Missing _ -> throw new IllegalArgumentException("refused before");
+            case Operation.Missing _ ->
+                throw new IllegalArgumentException("the request should have been refused earlier");
           });
     }
     return results;
   }
 
-  /** Tokens do not matter to what the store holds. */
+  /** Discards tokens, which do not affect the content of the store. */
   private static final class ForgottenTokens implements IssuedTokens {
     @Override
     public void issued(String fingerprint, long index, UserRecord user) {}

@@ -22,7 +22,7 @@ final class StreamCheck {
   private final Conversation conversation;
   private final List<Violation> violations = new ArrayList<>();
 
-  /** Marks a watcher that compaction has ended. */
+  /** Marks a watcher that was cancelled by compaction. */
   private static final long ENDED = -1;
 
   /** The highest revision that was sent for each watcher. */
@@ -78,18 +78,18 @@ final class StreamCheck {
     switch (said.kind()) {
       case CREATED -> {
         if (known != null) {
-          violated(said + ", but there is one of that number");
+          violated(said + ", but a watcher with that ID exists");
         }
         sent.put(said.watcher(), 0L);
       }
       case CANCELED, REVOKED -> {
         if (sent.remove(said.watcher()) == null) {
-          violated(said + ", but there is none");
+          violated(said + ", but there is no such watcher");
         }
       }
       case COMPACTED -> {
         if (known == null || known == ENDED) {
-          violated(said + ", but there is none");
+          violated(said + ", but there is no such watcher");
         }
         sent.put(said.watcher(), ENDED);
       }

@@ -9,7 +9,7 @@ final class Timeline {
   private long[] values = new long[256];
   private int size;
 
-  /** The value from {@code atNanos} on, which is not before earlier changes. */
+  /** Sets the value from {@code atNanos} on. The time must not precede earlier changes. */
   void set(long atNanos, long value) {
     if (size > 0 && nanos[size - 1] == atNanos) {
       size--;

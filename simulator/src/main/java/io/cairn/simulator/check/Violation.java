@@ -2,7 +2,7 @@
 package io.cairn.simulator.check;
 
 /**
- * A broken promise.
+ * A violated guarantee.
  *
  * @param promise an invariant such as {@code I9}, or the checker's letter
  * @param what the observed and the expected value

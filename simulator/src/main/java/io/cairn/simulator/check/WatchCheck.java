@@ -26,7 +26,7 @@ public final class WatchCheck {
   private final NavigableMap<Long, List<Event>> history;
   private final List<Violation> violations = new ArrayList<>();
 
-  /** Everything below has been sent. */
+  /** All revisions below this one have been sent. */
   private long next;
 
   /** The remaining events of a revision that continues in the next message. */
@@ -95,11 +95,14 @@ public final class WatchCheck {
         }
         case Received.Compacted(long compactRevision) -> {
           if (compactRevision <= next - 1 && next > 1) {
-            violated("cancelled at " + compactRevision + " though it stood at " + next);
+            violated("cancelled at " + compactRevision + " although its next revision was " + next);
           }
           if (compactRevision > model.compactRevision()) {
             violated(
-                "cancelled at " + compactRevision + ", the floor is " + model.compactRevision());
+                "cancelled at "
+                    + compactRevision
+                    + ", but the compact revision is "
+                    + model.compactRevision());
           }
         }
       }
@@ -156,7 +159,7 @@ public final class WatchCheck {
     for (Map.Entry<Long, List<Event>> skipped :
         history.subMap(next, true, Math.max(next, revision + 1), false).entrySet()) {
       if (!expectedAt(skipped.getKey()).isEmpty()) {
-        violated("revision " + skipped.getKey() + " was left out");
+        violated("revision " + skipped.getKey() + " was skipped");
       }
     }
   }

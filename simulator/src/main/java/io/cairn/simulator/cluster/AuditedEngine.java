@@ -65,7 +65,7 @@ final class AuditedEngine implements ForwardingEngine {
   @Override
   public void commit(List<Mutation> batch) {
     boolean wasReceiving = receiving;
-    Map<Bytes, Long> numbers = new HashMap<>(); // Only looked up.
+    Map<Bytes, Long> numbers = new HashMap<>(); // This map is never iterated.
     @Nullable Table small = null;
     for (Mutation mutation : batch) {
       Table table = mutation.table();
@@ -111,7 +111,7 @@ final class AuditedEngine implements ForwardingEngine {
     if (applied == null) {
       if (small != null) {
         throw new InvariantFailure(
-            "O4", member + " commits changes of " + small + " without the index");
+            "O4", member + " commits changes of " + small + " without the applied index");
       }
       return;
     }
@@ -129,7 +129,7 @@ final class AuditedEngine implements ForwardingEngine {
         if (main <= revision) {
           throw new InvariantFailure(
               "O4",
-              "%s commits a record of revision %d though it has committed revision %d"
+              "%s commits a record of revision %d although it has committed revision %d"
                   .formatted(member, main, revision));
         }
       }

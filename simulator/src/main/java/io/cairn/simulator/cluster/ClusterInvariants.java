@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold at every moment, judged by an observer that sees what every member applies,
- * believes and shows. The names are those of docs/simulator.md.
+ * Checks the invariants that must hold at every moment, by observing what each member applies,
+ * believes and publishes. docs/simulator.md defines their names.
  */
 @OnLane("simulation")
 public final class ClusterInvariants {
@@ -38,14 +38,14 @@ public final class ClusterInvariants {
   private final CoverageCounters coverageCounters;
   private final List<Applied> log = new ArrayList<>();
 
-  /** The beginning of the log as checkers want it, as far as a checker has asked for it. */
+  /** The entries that checkers have asked for so far, decoded. */
   private final List<LogEntry> decoded = new ArrayList<>();
 
   private final Map<Long, Long> leaders = new TreeMap<>();
-  private final Map<Long, Shown> shown = new HashMap<>(); // Only looked up, never walked through.
-  private final Map<Long, String> smallTables = new HashMap<>(); // Likewise.
-  private final Map<Long, List<Lease>> leases = new HashMap<>(); // Likewise.
-  private final Map<Bytes, Long> operations = new HashMap<>(); // Likewise.
+  private final Map<Long, Shown> shown = new HashMap<>(); // never iterated
+  private final Map<Long, String> smallTables = new HashMap<>(); // never iterated
+  private final Map<Long, List<Lease>> leases = new HashMap<>(); // never iterated
+  private final Map<Bytes, Long> operations = new HashMap<>(); // never iterated
   private long newestTerm;
   private long highestCompactRevision;
   private long configurationIndex;
@@ -62,12 +62,12 @@ public final class ClusterInvariants {
     }
   }
 
-  /** An operation has been proposed as this payload. */
+  /** Records the payload with which an operation was proposed. */
   void proposed(long operation, Bytes payload) {
     operations.put(payload, operation);
   }
 
-  /** A member applies an entry: the same as all others at that place, each place once. */
+  /** Checks that a member applies each index once, with the same entry as all other members. */
   void applies(SimulatedMember member, CommittedEntry entry, boolean change) {
     check(
         entry.index() == member.lastApplied() + 1,
@@ -95,11 +95,11 @@ public final class ClusterInvariants {
               && known.change() == change
               && known.payload().equals(entry.payload()),
           "I7",
-          () -> member + " applies another entry at " + entry.index() + " than others have");
+          () -> member + " applies a different entry at " + entry.index() + " than other members");
     }
   }
 
-  /** A member reports the leader to its state machine. */
+  /** Checks the leader that a member reports to its state machine. */
   void believes(SimulatedMember member, Leadership leadership) {
     newestTerm = Math.max(newestTerm, leadership.term());
     if (leadership.self()) {
@@ -114,7 +114,9 @@ public final class ClusterInvariants {
     }
   }
 
-  /** What a member shows to its readers is a function of what it has applied. */
+  /**
+   * Checks that the state which a member publishes depends only on the entries that it has applied.
+   */
   void shows(SimulatedMember member, State state) {
     Shown now = new Shown(state.revision(), state.compactRevision(), member.id());
     Shown before = shown.putIfAbsent(state.appliedIndex(), now);
@@ -142,7 +144,7 @@ public final class ClusterInvariants {
                 .formatted(member, held, state.appliedIndex(), known));
   }
 
-  /** A member commits the state as of an entry to its engine. */
+  /** Checks the state that a member commits to its engine as of an entry. */
   void stores(
       SimulatedMember member, long applied, long term, long revision, long compactRevision) {
     Shown known = shown.get(applied);
@@ -170,7 +172,7 @@ public final class ClusterInvariants {
                 + applied);
   }
 
-  /** A member has committed the small tables as of an entry: they are the same everywhere. */
+  /** Checks that the small tables as of an entry are the same on all members. */
   void stores(SimulatedMember member, long applied, String tables) {
     String known = smallTables.putIfAbsent(applied, tables);
     if (known != null) {
@@ -184,27 +186,30 @@ public final class ClusterInvariants {
     }
   }
 
-  /** The highest compact revision that any member has shown. */
+  /** The highest compact revision that any member has published. */
   long highestCompactRevision() {
     return highestCompactRevision;
   }
 
-  /** Nothing falls within one life of a process, and applied &lt;= commit. */
+  /**
+   * Checks that term and indexes never decrease while a process runs, and that applied &lt;=
+   * commit.
+   */
   void statusChanged(
       SimulatedMember member, @Nullable ConsensusStatus before, ConsensusStatus status) {
     if (before != null) {
       check(
           status.leadership().term() >= before.leadership().term(),
           "I4",
-          () -> "the term of " + member + " fell");
+          () -> "the term of " + member + " decreased");
       check(
           status.committedIndex() >= before.committedIndex(),
           "I4",
-          () -> "the commit index of " + member + " fell");
+          () -> "the commit index of " + member + " decreased");
       check(
           status.appliedIndex() >= before.appliedIndex(),
           "I4",
-          () -> "the applied index of " + member + " fell");
+          () -> "the applied index of " + member + " decreased");
     }
     check(
         status.appliedIndex() <= status.committedIndex(),
@@ -212,7 +217,7 @@ public final class ClusterInvariants {
         () -> member + " applied beyond the commit index");
   }
 
-  /** A member has come up: what it recovered is what was agreed on. */
+  /** Checks that a restarted member has recovered a state that the cluster agreed on. */
   void recovered(SimulatedMember member, State state) {
     check(
         state.appliedIndex() <= log.size(),
@@ -228,7 +233,7 @@ public final class ClusterInvariants {
     }
   }
 
-  /** A member has read its log: what it had acknowledged, and the cluster committed, is there. */
+  /** Checks that a member's log still holds the committed entries that the member acknowledged. */
   void recoveredLog(SimulatedMember member, long lastIndex, long acknowledged) {
     check(
         lastIndex >= acknowledged,
@@ -241,7 +246,7 @@ public final class ClusterInvariants {
                 + acknowledged);
   }
 
-  /** A member has applied a membership change; the newest one counts. */
+  /** Records a membership change that a member has applied, unless a newer one is known. */
   void changed(long index, Configuration configuration) {
     if (index >= configurationIndex) {
       configurationIndex = index;

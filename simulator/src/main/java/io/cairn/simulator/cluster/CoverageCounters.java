@@ -10,19 +10,19 @@ import java.util.TreeMap;
 public final class CoverageCounters {
   private final Map<String, Long> counts = new TreeMap<>();
 
-  /** It came about. */
+  /** Counts one occurrence. */
   public void count(String situation) {
     counts.merge(situation, 1L, Long::sum);
   }
 
-  /** It came about so many times more. */
+  /** Counts several occurrences. */
   public void add(String situation, long times) {
     if (times != 0) {
       counts.merge(situation, times, Long::sum);
     }
   }
 
-  /** By situation. */
+  /** The counts, by situation. */
   public Map<String, Long> counts() {
     return counts;
   }

@@ -5,7 +5,7 @@ import io.cairn.spi.environment.InvariantViolation;
 import java.io.IOException;
 
 /**
- * Why a process has ended itself.
+ * The reason why a process exited.
  *
  * @param what its message
  * @param cause the exception
@@ -13,7 +13,7 @@ import java.io.IOException;
 record ExitReason(String what, Throwable cause) {
   private static final String KNOWN_OTHERWISE = "the cluster knows this member";
 
-  /** Whether its disk has failed. */
+  /** Whether the member's disk has failed. */
   boolean isDiskFailure() {
     for (Throwable at = cause; at != null; at = at.getCause()) {
       if (at instanceof IOException) {
@@ -26,14 +26,14 @@ record ExitReason(String what, Throwable cause) {
     return false;
   }
 
-  /** Whether other members have refused its directory. */
+  /** Whether other members have refused the member's directory. */
   boolean isRefusedByOthers() {
     return what.startsWith(KNOWN_OTHERWISE);
   }
 
   /**
-   * Whether it has detected that its data is incomplete. A late message of a leader, sent to an
-   * earlier run, can also reveal that.
+   * Whether the member has detected that its data is incomplete. A late message from a leader to an
+   * earlier run can also reveal that.
    */
   boolean hasDetectedLoss() {
     return isRefusedByOthers()

@@ -7,12 +7,12 @@ import io.cairn.virtualtime.EventQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A planned power failure of a member: in the middle of a disk operation, or after a while if there
- * is none.
+ * A planned power failure of a member. It occurs during a disk operation, or after a timeout if
+ * there is none.
  */
 @OnLane("simulation")
 final class ImpendingPowerCut {
-  /** How long it waits for a disk operation. */
+  /** How long to wait for a disk operation. */
   private static final long PATIENCE_NANOS = 400_000_000;
 
   private final EventQueue queue;

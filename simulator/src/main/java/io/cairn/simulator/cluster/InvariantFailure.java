@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
-/** An invariant of the cluster does not hold; ends the simulation. */
+/** Thrown when an invariant of the cluster is violated. It ends the simulation. */
 public final class InvariantFailure extends Error {
   private static final long serialVersionUID = 1L;
 
@@ -13,18 +13,18 @@ public final class InvariantFailure extends Error {
     this.invariant = invariant;
   }
 
-  /** The same, because of something that was thrown. */
+  /** Names the invariant, what was seen, and the exception that caused it. */
   public InvariantFailure(String invariant, String what, Throwable cause) {
     super(invariant + ": " + what + ": " + cause, cause);
     this.invariant = invariant;
   }
 
-  /** Which. */
+  /** The name of the invariant. */
   public String invariant() {
     return invariant;
   }
 
-  /** Whether an expected event did not occur in time, as opposed to a wrong one. */
+  /** Whether this is a liveness failure, as opposed to a safety failure. */
   public boolean isAboutProgress() {
     return invariant.startsWith("L");
   }

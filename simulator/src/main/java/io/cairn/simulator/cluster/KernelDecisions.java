@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 public final class KernelDecisions {
   private final SimulatedCluster cluster;
 
-  /** By member: when it asked for the newest read index that it received. */
+  /** For each member, the time at which it requested the newest read index that it has received. */
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
-  /** The same over all members that were entitled to renew leases. */
+  /** The latest such time among the members that were entitled to renew leases. */
   private long lessorConfirmed;
 
   private long moments;
@@ -36,9 +36,10 @@ public final class KernelDecisions {
   }
 
   /**
-   * A member receives a read index.
+   * Records that a member has received a read index.
    *
-   * @param isLessor whether it has led since it asked, and had applied an entry of its term by then
+   * @param isLessor whether it has been the leader since it asked, and had applied an entry of its
+   *     term by then
    */
   void confirmed(SimulatedMember member, long askedAt, boolean isLessor) {
     confirmed.merge(member.id(), askedAt, Math::max);
@@ -47,7 +48,7 @@ public final class KernelDecisions {
     }
   }
 
-  /** A member answers a call that it received at {@code calledAt}. */
+  /** Checks a member's response to a call that it received at {@code calledAt}. */
   public void answers(SimulatedMember member, Call call, long calledAt, Object response) {
     if (needsReadIndex(call) && confirmed.getOrDefault(member.id(), 0L) < calledAt) {
       cluster.found(

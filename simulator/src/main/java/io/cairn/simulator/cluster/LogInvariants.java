@@ -37,11 +37,11 @@ public final class LogInvariants {
 
   private final EventQueue queue;
   private final RaftDecisions decisions;
-  private final Map<Place, Known> entries = new HashMap<>(); // Only looked up.
+  private final Map<Place, Known> entries = new HashMap<>(); // never iterated
   private final Map<Long, Watched> members = new TreeMap<>();
   private final List<Long> committedTerms = new ArrayList<>(List.of(0L));
 
-  /** In which leader's term each entry was committed. */
+  /** The term of the leader that committed each entry. */
   private final List<Long> committedIn = new ArrayList<>(List.of(0L));
 
   LogInvariants(EventQueue queue, RaftDecisions decisions) {
@@ -72,7 +72,7 @@ public final class LogInvariants {
 
     private final SimulatedMember member;
 
-    /** The entries that survive any crash that the disk survives. */
+    /** The entries that survive any crash that leaves the disk intact. */
     private final ModelLog durable = new ModelLog();
 
     /** The entries that were durable when its directory was wiped or replaced by an older copy. */
@@ -83,13 +83,13 @@ public final class LogInvariants {
 
     private HardState durableState = HardState.INITIAL;
 
-    /** As of its last step; the directories of members are bound by it. */
+    /** The configuration as of the member's last step, which binds members to their directories. */
     private Configuration configuration = Configuration.EMPTY;
 
-    /** Whether its consensus supports observers; if not, nothing is known here. */
+    /** Whether the consensus engine supports observers. If it does not, nothing is checked. */
     private boolean seen;
 
-    // The current run.
+    // The entries appended in the current run.
     private final ModelLog appended = new ModelLog();
     private final Deque<Persist> pending = new ArrayDeque<>();
     private final Deque<Sync> syncs = new ArrayDeque<>();
@@ -102,13 +102,16 @@ public final class LogInvariants {
       this.member = member;
     }
 
-    /** The process has ended: entries that were not durable may or may not be found again. */
+    /**
+     * Records that the process has exited. Entries that were not durable may or may not be
+     * recovered.
+     */
     void ended() {
       settle();
       syncs.clear();
     }
 
-    /** Its directory is gone. Other members may still rely on its promises. */
+    /** Records that the directory is lost. Other members may still rely on its acknowledgements. */
     void forgets() {
       promised.become(durable);
       durable.reset(0, 0);
@@ -155,7 +158,7 @@ public final class LogInvariants {
       commit = 0;
     }
 
-    /** I4 and I14: durable entries are found again, unless others have replaced them. */
+    /** I4 and I14: durable entries are recovered, unless others have replaced them. */
     private void checkFound(Recovered recovered) {
       HardState found = recovered.hardState();
       check(
@@ -183,7 +186,8 @@ public final class LogInvariants {
         if (at >= entries.size() || entries.get(at).term() != durable.term(index)) {
           throw new InvariantFailure(
               "I14",
-              "%s has lost entry %d of term %d; durable were %s, found were %d behind %d"
+              ("%s has lost entry %d of term %d; the durable log was %s, but it recovered "
+                      + "%d entries after %d")
                   .formatted(
                       member, index, durable.term(index), durable, entries.size(), first - 1));
         }
@@ -201,7 +205,7 @@ public final class LogInvariants {
         check(
             !led || persist.truncateFrom() == 0,
             "I2",
-            () -> "leader " + member + " cut its own log");
+            () -> "leader " + member + " truncated its own log");
         check(persist.token() > askedToken, "O2", () -> member + " reuses a token");
         askedToken = persist.token();
         appended.take(persist);
@@ -219,11 +223,11 @@ public final class LogInvariants {
         check(
             entry.index() <= role.commit() && committedTerm(entry.index()) == entry.term(),
             "O3",
-            () -> member + " is to apply what is not committed: " + entry.index());
+            () -> member + " hands out an uncommitted entry: " + entry.index());
       }
     }
 
-    /** I2: index and term determine the entry and, with that before it, all before it. */
+    /** I2: index and term determine the entry and all entries before it. */
     private void appended(Entry entry) {
       Known now = new Known(entry.withoutOrigin(), appended.term(entry.index() - 1));
       Known known = entries.putIfAbsent(new Place(entry.index(), entry.term()), now);
@@ -265,13 +269,13 @@ public final class LogInvariants {
             && index < committedTerms.size()
             && committedTerm(index) != own) {
           throw new InvariantFailure(
-              "I3", member + " commits another entry at " + index + " than others have");
+              "I3", member + " commits a different entry at " + index + " than other members");
         }
       }
       commit = role.commit();
     }
 
-    /** I6: a quorum of the members that the leader counts would find the entry again. */
+    /** I6: a quorum of the leader's configuration would recover the entry after a crash. */
     private void isDurable(Configuration configuration, long index, long term) {
       int holders = 0;
       for (int i = 0; i < configuration.voterCount(); i++) {
@@ -294,8 +298,7 @@ public final class LogInvariants {
           token <= askedToken && token > lastSync(),
           "O2",
           () -> member + " syncs out of order: " + token);
-      // If the effect of the sync is not visible before its time is over, the power may fail until
-      // then.
+      // If the result of the sync is invisible until it completes, the power may fail until then.
       syncs.add(new Sync(token, member.life().isInvisible() ? queue.now() : Long.MIN_VALUE));
       settle();
     }
@@ -346,10 +349,13 @@ public final class LogInvariants {
                 Message.StaleTerm _ ->
                 true;
           };
-      check(kept, "O1", () -> member + " may forget what it says: " + message);
+      check(
+          kept,
+          "O1",
+          () -> member + " sends a message that its durable state does not support: " + message);
     }
 
-    /** O3: an applied entry would be found again. */
+    /** O3: an applied entry would be recovered after a crash. */
     void applies(long index, long term) {
       settle();
       check(

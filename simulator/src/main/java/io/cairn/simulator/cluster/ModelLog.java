@@ -7,10 +7,10 @@ import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.spi.environment.OnLane;
 import java.util.Arrays;
 
-/** The expected content of a log: the term of every entry behind the state that covers the rest. */
+/** The expected content of a log: the term of every entry after the snapshot. */
 @OnLane("simulation")
 final class ModelLog {
-  /** No entry, or an unknown one. */
+  /** Marks an entry that is missing or unknown. */
   static final long NONE = -1;
 
   private long base;
@@ -18,7 +18,7 @@ final class ModelLog {
   private long[] terms = new long[64];
   private int size;
 
-  /** The last entry that the state covers. */
+  /** The last entry that the snapshot covers. */
   long base() {
     return base;
   }
@@ -35,7 +35,7 @@ final class ModelLog {
     return index < base || index > last() ? NONE : terms[(int) (index - base - 1)];
   }
 
-  /** Whether the state or this log has the effect of this entry. */
+  /** Whether the snapshot or this log contains the entry. */
   boolean holds(long index, long term) {
     return index < base || term(index) == term;
   }
@@ -46,15 +46,15 @@ final class ModelLog {
     size = 0;
   }
 
-  /** Removes everything behind {@code index}. */
+  /** Removes all entries after {@code index}. */
   void cutOffAfter(long index) {
     size = Math.clamp(index - base, 0, size);
   }
 
-  /** Appends the entry behind the last one. */
+  /** Appends an entry after the last one. */
   void append(long index, long term) {
     if (index != last() + 1) {
-      throw new InvariantFailure("C1", "entry " + index + " is appended behind " + last());
+      throw new InvariantFailure("C1", "entry " + index + " is appended after " + last());
     }
     if (size == terms.length) {
       terms = Arrays.copyOf(terms, 2 * size);

@@ -18,12 +18,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's directory, which outlives its processes: files and engines, and the faults that hit
- * them while no process runs.
+ * A member's data directory, which outlives its processes. It holds files and engines, and injects
+ * faults into them while no process runs.
  */
 @OnLane("simulation")
 final class SimulatedDirectory {
-  /** The bytes of a segment after which later records cover its beginning. */
+  /**
+   * The size that a segment must reach before later records prove that its beginning was durable.
+   */
   private static final int COVERED_BYTES = 4_000;
 
   private final String name;
@@ -31,7 +33,7 @@ final class SimulatedDirectory {
   private final Storage storage;
   private final SimulatedDisk disk;
 
-  /** The engines by folder. Those without a folder on the disk are ignored. */
+  /** The engines by directory. Those without a directory on the disk are ignored. */
   private Engines engines;
 
   private @Nullable Copy copy;
@@ -39,7 +41,7 @@ final class SimulatedDirectory {
   private boolean wiped;
   private boolean rolledBack;
 
-  /** Whether it has recorded that it is refused since the older copy was restored. */
+  /** Whether the member has recorded its refusal since the older copy was restored. */
   private boolean remembersRefusal;
 
   /**
@@ -75,7 +77,7 @@ final class SimulatedDirectory {
         : directory.create(storage.name(), SimulatedCluster.CLUSTER_ID, member, incarnation);
   }
 
-  /** Opens the engine of a folder; a file represents its content on the simulated disk. */
+  /** Opens the engine of a directory; a file represents its content on the simulated disk. */
   StorageEngine openEngine(String folder) {
     String file = folder + "/ENGINE";
     try {
@@ -85,13 +87,13 @@ final class SimulatedDirectory {
         engines.clear(folder);
       }
     } catch (IOException e) {
-      throw new StorageException.Failed("cannot make an engine in '" + folder + "'", e);
+      throw new StorageException.Failed("cannot create an engine in '" + folder + "'", e);
     }
     return engines.open(folder);
   }
 
   /**
-   * The process has ended without closing anything.
+   * Simulates an exit of the process in which nothing is closed.
    *
    * @param power whether the power has failed too
    * @return how many engines have lost commits
@@ -106,10 +108,10 @@ final class SimulatedDirectory {
   }
 
   /**
-   * Flips a bit of the log, in a place that later records cover.
+   * Flips a bit in a part of the log that later records prove durable.
    *
-   * @param logDirectory the folder of the log
-   * @return whether there was such a place
+   * @param logDirectory the directory of the log
+   * @return whether there was such a part
    */
   boolean rot(String logDirectory, int perMille) {
     for (String segment : disk.paths()) {
@@ -162,12 +164,12 @@ final class SimulatedDirectory {
     engines = older.engines().copy();
   }
 
-  /** Whether only other members can detect that it is an older copy. */
+  /** Whether only other members can detect that the directory is an older copy. */
   boolean needsWitness() {
     return rolledBack && !remembersRefusal;
   }
 
-  /** The current content has recorded that other members refuse it. */
+  /** Notes that the directory has recorded its refusal by other members. */
   void remembersRefusal() {
     remembersRefusal = true;
   }

@@ -40,7 +40,7 @@ public final class SimulatedMember {
   private final LogInvariants.Watched log;
   private final StatusObserver statusObserver;
 
-  /** The location of its consensus log, if the engine reports it. */
+  /** The location of the consensus log, if the engine reports it. */
   private List<KnownLog> knownLog = List.of();
 
   private long boots;
@@ -71,38 +71,38 @@ public final class SimulatedMember {
     disk().syncsAreInvisibleWhile(() -> life != null && life.isInvisible());
   }
 
-  /** Its id. */
+  /** The member ID. */
   public long id() {
     return id;
   }
 
-  /** Its disk. */
+  /** The member's disk. */
   public SimulatedDisk disk() {
     return directory.disk();
   }
 
-  /** Whether its process runs. */
+  /** Whether the member's process is running. */
   public boolean isUp() {
     MemberLife running = life;
     return running != null && running.isAlive() && kernel != null;
   }
 
-  /** Whether it has been removed from the cluster, and has stopped. */
+  /** Whether the member has been removed from the cluster and has stopped. */
   public boolean isRemoved() {
     return removed;
   }
 
-  /** The observer of its log. */
+  /** The checker of the member's log. */
   LogInvariants.Watched log() {
     return log;
   }
 
-  /** The observer of its status. */
+  /** The checker of the member's status. */
   StatusObserver statusObserver() {
     return statusObserver;
   }
 
-  /** Its process, which must run. */
+  /** The member's process, which must be running. */
   public MemberLife life() {
     MemberLife running = life;
     if (running == null) {
@@ -111,7 +111,7 @@ public final class SimulatedMember {
     return running;
   }
 
-  /** Its store, which must be open. */
+  /** The member's store, which must be open. */
   public Kernel kernel() {
     Kernel open = kernel;
     if (open == null) {
@@ -120,7 +120,7 @@ public final class SimulatedMember {
     return open;
   }
 
-  /** The status of its consensus. */
+  /** The status of the member's consensus engine. */
   public ConsensusStatus status() {
     Consensus running = consensus;
     if (running == null) {
@@ -137,7 +137,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Sets the machine of its process, now and from the next start on. */
+  /** Sets the properties of the member's machine, for this process and later ones. */
   public void machine(MemberLife.Machine next) {
     machine = next;
     if (isUp()) {
@@ -146,9 +146,9 @@ public final class SimulatedMember {
   }
 
   /**
-   * Flips a bit of the log while no process runs, in a place that later records cover.
+   * Flips a bit in a part of the log that later records prove durable. No process may be running.
    *
-   * @return whether there was such a place
+   * @return whether there was such a part
    */
   public boolean rot(int perMille) {
     boolean found =
@@ -157,14 +157,17 @@ public final class SimulatedMember {
     return found;
   }
 
-  /** Empties its directory while no process runs: the next one starts as a new member. */
+  /**
+   * Empties the directory, so that the next process starts as a new member. No process may be
+   * running.
+   */
   public void wipe() {
     mayFail = true;
     directory.wipe();
     log.forgets();
   }
 
-  /** Copies its directory, as a backup tool would; its process may run. */
+  /** Copies the directory as a backup tool would, even while the process is running. */
   public void copyDirectory() {
     if (!isUp()) {
       clearAway();
@@ -173,9 +176,10 @@ public final class SimulatedMember {
   }
 
   /**
-   * Replaces its directory by the copy while no process runs, if another member has durably
-   * recorded a later start: otherwise no member could detect the older copy. Until the member has
-   * recorded that it is refused, it is started only where such a witness can be reached.
+   * Replaces the directory with its copy while no process runs. This requires a witness, which is
+   * another member that has durably recorded a later start; otherwise no member could detect the
+   * older copy. Until the member has recorded its refusal, it is started only when a witness is
+   * reachable.
    *
    * @return whether there is a witness
    */
@@ -186,7 +190,7 @@ public final class SimulatedMember {
     clearAway();
     mayFail = true;
     if (!isRolledBack()) {
-      log.forgets(); // Other members rely on the promises from before the first loss.
+      log.forgets(); // Other members rely on the acknowledgements from before the first loss.
     }
     directory.rollBack();
     return true;
@@ -204,32 +208,32 @@ public final class SimulatedMember {
         && cluster.network().wireOf(other.id, id).open();
   }
 
-  /** Whether its directory has been emptied. */
+  /** Whether the directory has been emptied. */
   public boolean isWiped() {
     return directory.isWiped();
   }
 
-  /** Whether it has ended itself because other members refuse its directory. */
+  /** Whether the member has exited because other members refuse its directory. */
   public boolean isRefused() {
     return refused;
   }
 
-  /** Whether its directory has been emptied, or replaced by an older copy. */
+  /** Whether the directory has been emptied or replaced with an older copy. */
   public boolean hasForgotten() {
     return directory.isWiped() || directory.isRolledBack();
   }
 
-  /** Whether its directory has been replaced by an older copy. */
+  /** Whether the directory has been replaced with an older copy. */
   public boolean isRolledBack() {
     return directory.isRolledBack();
   }
 
-  /** Whether bytes that had been durable are no longer what was written. */
+  /** Whether durable bytes have been corrupted. */
   public boolean isDamaged() {
     return directory.isDamaged();
   }
 
-  /** From now on a disk error may end the member. */
+  /** Allows the member to exit because of a disk error from now on. */
   public void mayFail() {
     mayFail = true;
   }
@@ -251,7 +255,7 @@ public final class SimulatedMember {
     started.enter(() -> open(started));
   }
 
-  /** A process that ended within a disk operation may not have been removed yet. */
+  /** A process that died during a disk operation may not have been cleaned up yet. */
   private void clearAway() {
     crash(powerCut.takeHappened());
   }
@@ -278,7 +282,7 @@ public final class SimulatedMember {
   }
 
   /**
-   * Ends the process at once. The engine loses some of its newest commits.
+   * Kills the process. The engine loses some of its newest commits.
    *
    * @param power whether the power fails too
    */
@@ -375,7 +379,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** The process ended itself, which is correct only after certain faults. */
+  /** Checks that an injected fault justifies the exit of the process. */
   private void ended(ExitReason reason) {
     if (reason.cause() instanceof InvariantFailure failure) {
       cluster.found(failure);
@@ -386,7 +390,7 @@ public final class SimulatedMember {
         reason.isDiskFailure() && (disk().failures() > failuresAtStart || isDamaged());
     if (!refused && (!disksFault || !mayFail)) {
       cluster.found(
-          new InvariantFailure("stop", name + " ended itself: " + reason.what(), reason.cause()));
+          new InvariantFailure("stop", name + " exited: " + reason.what(), reason.cause()));
       return;
     }
     cluster
@@ -401,9 +405,9 @@ public final class SimulatedMember {
       if (directory.needsWitness() && rng.below(2) == 0) {
         queue.after(WITNESS_DIES_WITHIN_NANOS, name + " loses a witness", this::loseWitnesses);
       }
-      directory.remembersRefusal(); // it has recorded that
+      directory.remembersRefusal(); // the member has recorded its refusal
     }
-    // Later, because the code of the process is still on the stack.
+    // Clean up later, because the code of the process is still on the stack.
     MemberLife ended = life;
     queue.after(
         0,
@@ -415,7 +419,10 @@ public final class SimulatedMember {
         });
   }
 
-  /** Crashes the members that could detect the older copy: the member must have recorded it. */
+  /**
+   * Crashes the members that could detect the older copy, to check that the member has recorded its
+   * refusal.
+   */
   private void loseWitnesses() {
     for (SimulatedMember witness : cluster.witnesses(this, directory.bootOfCopy())) {
       if (witness.isUp()) {
@@ -437,7 +444,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** The process has learned that its member was removed, and stops. */
+  /** Stops a process that has learned of its member's removal. */
   private void departed(MemberLife of) {
     removed = true;
     queue.after(
@@ -451,7 +458,10 @@ public final class SimulatedMember {
         });
   }
 
-  /** Calls the member as a client's connection would, for an operation; 0 for none. */
+  /**
+   * Calls the member as a client's connection would. {@code operation} is 0 if the call is not in
+   * the history.
+   */
   public void call(long operation, Runnable call) {
     life()
         .enter(() -> {
@@ -469,7 +479,7 @@ public final class SimulatedMember {
     return callingOperation;
   }
 
-  /** The last entry that its state machine was given. */
+  /** The last entry that was passed to the state machine. */
   public long lastApplied() {
     return lastApplied;
   }
@@ -478,7 +488,7 @@ public final class SimulatedMember {
     lastApplied = index;
   }
 
-  /** A snapshot begins to arrive, which may be followed by a compaction. */
+  /** Called when a snapshot begins to arrive; may schedule a compaction. */
   void receives() {
     if (rng.below(2) == 0) {
       queue.after(rng.below(COMPACTED_WITHIN_NANOS), "operator compacts", cluster::compact);

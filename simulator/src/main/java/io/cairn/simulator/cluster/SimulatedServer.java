@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The parts of one process, put together as a server does, with observers between them.
+ * The parts of one process, assembled as in a server, with observers between them.
  *
- * @param kernel open, not started
- * @param consensus the one that the kernel has
- * @param log what is known of the log of the consensus, if it says
+ * @param kernel the kernel, which is open but not started
+ * @param consensus the kernel's consensus engine
+ * @param log the location of the consensus log, if the engine reports it
  */
 record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int REQUEST_BYTES = 4_000;
@@ -38,7 +38,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int WAITING_MAX = 1000;
   private static final int CACHE_BYTES = 1 << 20;
 
-  /** Leaves room for a few records beside the table of the value cache. */
+  /** Leaves space for a few records in addition to the table of the value cache. */
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /** At a reduced scale, the limits up to this one range from no segment to many in each shard. */
@@ -59,7 +59,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
    */
   record Start(MemberIdentity identity, List<Member> joined, Rng dice, long number) {}
 
-  /** Recovers what the directory holds; the consensus has not begun yet. */
+  /** Recovers the state from the directory, without starting consensus. */
   static SimulatedServer open(
       SimulatedCluster cluster,
       SimulatedMember member,
@@ -143,7 +143,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     };
   }
 
-  /** As the engine reports it, or as the deprecated method does. */
+  /** Asks the engine, or falls back to the deprecated method. */
   @SuppressWarnings("deprecation")
   private static long truncatedIndex(Consensus engine, List<KnownLog> log) {
     return Math.max(

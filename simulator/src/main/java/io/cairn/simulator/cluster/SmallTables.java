@@ -26,7 +26,7 @@ final class SmallTables {
   /** The cached result of {@link #toString}; empty after a change. */
   private String text = "";
 
-  /** By the name of the table and the key. */
+  /** The rows, by table name and key. */
   private final TreeMap<String, TreeMap<Bytes, Bytes>> content = new TreeMap<>();
 
   /** Reads all tables again. */
@@ -64,7 +64,7 @@ final class SmallTables {
     return content.computeIfAbsent(table.name(), _ -> new TreeMap<>());
   }
 
-  /** Equal for equal content. */
+  /** Returns equal strings for equal content. */
   @Override
   public String toString() {
     if (text.isEmpty()) {

@@ -13,7 +13,7 @@ final class StatusObserver {
   private final SimulatedCluster cluster;
   private final SimulatedMember member;
 
-  /** Of the current run. */
+  /** The last status of the current run. */
   private @Nullable ConsensusStatus last;
 
   /** The entries that leaders have relied on, over all runs. */
@@ -24,7 +24,7 @@ final class StatusObserver {
     this.member = member;
   }
 
-  /** A new run begins, of which nothing is known yet. */
+  /** Resets the observer for a new run. */
   void begins() {
     last = null;
   }
@@ -46,7 +46,7 @@ final class StatusObserver {
     }
   }
 
-  /** The member has read its log, and logged these fields. */
+  /** Checks the fields that the member logged after reading its log. */
   void recovered(EventLog.Field... fields) {
     for (EventLog.Field field : fields) {
       if (field.name().equals("last-index") && field.value() instanceof Long index) {

@@ -35,8 +35,8 @@ public final class CairnSim {
       usage: cairn-sim COMMAND [OPTION]...
 
       ci [seconds [base]]            fresh seeds for that time, 60 s by default; a base repeats a batch
-      soak minutes [base]            the same for minutes or hours
-      replay seed|schedule [--trace] runs one and prints what happened
+      soak minutes [base]            fresh seeds for a longer time
+      replay seed|schedule [--trace] runs one plan and prints what happened
       minimize seed|schedule file    writes a smaller schedule with the same failure
       check history                  checks a recorded history
       watchers [minutes [clients [seed]]]
@@ -46,10 +46,10 @@ public final class CairnSim {
       hunt from to                   runs these seeds until one fails
       hash seed...                   the hashes of runs, for comparing builds and machines
 
-      Members are made of other parts in ci, soak, replay, minimize, hunt and hash:
-      --jar PATH       a jar with a storage backend or a consensus engine; again for each that is needed
-      --backend NAME   a backend in the jars; again for members that take turns
-      --fixture CLASS  the class in the jars that makes the consensus engine
+      Options that select other parts, for ci, soak, replay, minimize, hunt and hash:
+      --jar PATH       a jar with a storage backend or a consensus engine; may be repeated
+      --backend NAME   a backend in the jars; if repeated, members use the backends in turn
+      --fixture CLASS  the class in the jars that creates the consensus engine
 
       docs/simulator.md has examples.
       """;
@@ -114,14 +114,14 @@ public final class CairnSim {
       case "" -> throw new IllegalArgumentException(USAGE.stripTrailing());
       default ->
           throw new IllegalArgumentException(
-              "no command '" + command + "'; 'cairn-sim help' lists them");
+              "unknown command '" + command + "'; 'cairn-sim help' lists them");
     };
   }
 
   private static String word(List<String> args, int at) {
     if (at >= args.size()) {
       throw new IllegalArgumentException(
-          "'%s' needs %d arguments, and has %d".formatted(args.getFirst(), at, args.size() - 1));
+          "'%s' needs %d arguments, but got %d".formatted(args.getFirst(), at, args.size() - 1));
     }
     return args.get(at);
   }
@@ -132,7 +132,7 @@ public final class CairnSim {
       return Long.parseLong(word);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "argument %d of '%s' is a number, not '%s'".formatted(at, args.getFirst(), word), e);
+          "argument %d of '%s' must be a number, not '%s'".formatted(at, args.getFirst(), word), e);
     }
   }
 
@@ -146,7 +146,7 @@ public final class CairnSim {
         : read(seedOrFile, Plan::parse);
   }
 
-  /** The content of a text file, of which the parser may find any line malformed. */
+  /** Reads and parses a text file, and reports malformed lines. */
   private static <T> T read(String file, Function<List<String>, T> parser) throws IOException {
     try {
       return parser.apply(Files.readAllLines(Path.of(file)));
@@ -212,7 +212,7 @@ public final class CairnSim {
   private int minimize(Plan plan, Path into) throws IOException {
     Outcome outcome = parts.run(plan);
     if (outcome.isGood()) {
-      out.println("it does not fail");
+      out.println("the plan does not fail");
       return 2;
     }
     String promise = outcome.violations().getFirst().promise();
@@ -220,7 +220,7 @@ public final class CairnSim {
     List<String> lines = new ArrayList<>(smallest.format());
     lines.addFirst("// breaks " + outcome.violations().getFirst().promise());
     Files.write(into, lines);
-    out.println(smallest.faults().size() + " faults are left, in " + into);
+    out.println(smallest.faults().size() + " faults remain; the schedule is in " + into);
     return 0;
   }
 
@@ -260,8 +260,8 @@ public final class CairnSim {
   }
 
   private int hunt(long from, long to) {
-    // The simulation of bare cores is a small part of a seed's run; trying it first on some seeds
-    // is cheap.
+    // Bare cores take a small part of a seed's run time, so it is cheap to try them first on some
+    // seeds.
     for (long seed = from; seed <= Math.min(to, from + CORES_FIRST - 1); seed++) {
       try {
         RandomCluster.playSome(seed);

@@ -70,11 +70,11 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
     return Optional.of(parts);
   }
 
-  /** The named backends, or all. */
+  /** The named backends, or all of them if none is named. */
   private static StorageBackend[] backends(Options options) throws CannotRunException {
     if (options.list(JAR).isEmpty()) {
       throw new CannotRunException(
-          "option '" + JAR + "' is needed: the backend's jar, or a folder");
+          "option '" + JAR + "' is required: the backend's jar, or a directory");
     }
     StorageJars jars = StorageJars.open(options.list(JAR));
     List<String> names = new ArrayList<>(options.list(BACKEND));
@@ -88,7 +88,7 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
     return backends.toArray(StorageBackend[]::new);
   }
 
-  /** Whether members consist of Cairn's own parts, with which some situations are specific. */
+  /** Whether members consist of Cairn's own parts. Some situations occur only with those. */
   boolean areOfCairn() {
     return others.isEmpty();
   }

@@ -12,16 +12,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Elects a leader a second time while acknowledgements of its earlier term are still on their way.
+ * Elects a leader a second time while acknowledgements from its earlier term are still in flight.
  *
  * <p>The leader and one follower append entries that no other member receives. Another leader
- * replaces these entries, and hands over to the first one. What the follower acknowledged before
- * says nothing about the leader's new log, and must not count. Chance alone hardly ever leads here:
- * the entries must be too few to be committed, and the acknowledgements must outlast two elections.
+ * replaces these entries, and transfers leadership back. The follower's earlier acknowledgements
+ * say nothing about the leader's new log, and must not count. Random faults rarely produce this:
+ * too few members must have the entries to commit them, and the acknowledgements must be delayed
+ * through two elections.
  */
 @OnLane("owner")
 final class Comeback {
-  /** Fewer members have no minority of two. */
+  /** A smaller cluster has no minority of two. */
   static final int MEMBERS_MIN = 5;
 
   private static final int TICKS_MAX = 40;
@@ -35,7 +36,7 @@ final class Comeback {
     this.dice = dice;
   }
 
-  /** Plays one, as far as the state of the cluster allows it. */
+  /** Plays the sequence as far as the state of the cluster allows. */
   void play() {
     List<CoreMember> all = List.copyOf(cluster.members.values());
     CoreMember first = leaderAmong(all);
@@ -88,10 +89,9 @@ final class Comeback {
   }
 
   /**
-   * Lets time pass for a group, in which all messages arrive, until it has a leader of a later
-   * term.
+   * Advances time for a fully connected group until it has a leader of a later term.
    *
-   * @param wanted the member that is to lead, or null for any
+   * @param wanted the member that should lead, or null for any
    */
   private @Nullable CoreMember awaitLeader(
       List<CoreMember> group, @Nullable CoreMember wanted, long after) {

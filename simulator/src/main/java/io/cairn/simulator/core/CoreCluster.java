@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 final class CoreCluster {
   final TreeMap<Long, CoreMember> members = new TreeMap<>();
 
-  /** In the order of sending. */
+  /** The messages in flight, in the order of sending. */
   final List<Message> network = new ArrayList<>();
 
   private final CoreInvariants invariants;
@@ -138,7 +138,7 @@ final class CoreCluster {
   void settle(Predicate<Message> which) {
     for (int round = 0; deliver(which) > 0 || installNext(); round++) {
       if (round > 10_000) {
-        throw new IllegalStateException("the cluster does not come to rest");
+        throw new IllegalStateException("the cluster keeps sending messages");
       }
     }
   }

@@ -33,7 +33,7 @@ final class CoreInvariants {
   private final TreeMap<String, Long> precedingTerms = new TreeMap<>();
   private final TreeMap<Long, Entry> committed = new TreeMap<>();
 
-  /** The leader's term in which the entry at each index was first committed. */
+  /** The term of the leader that first committed the entry at each index. */
   private final TreeMap<Long, Long> committedIn = new TreeMap<>();
 
   private final TreeMap<String, Long> readsBegun = new TreeMap<>();
@@ -60,7 +60,7 @@ final class CoreInvariants {
     this.reached = reached;
   }
 
-  /** As above for a copy of the cluster; the counters of situations are shared. */
+  /** Returns a checker for a copy of the cluster. The counters of situations are shared. */
   CoreInvariants copy(CoreCluster other) {
     CoreInvariants copy = new CoreInvariants(other, reached);
     copy.leaders.putAll(leaders);
@@ -124,7 +124,7 @@ final class CoreInvariants {
     check(index >= readsBegun.getOrDefault(origin, 0L), () -> "I9 read " + origin + " is stale");
   }
 
-  /** A message arrives at a member, in whatever order. */
+  /** Called when a message arrives at a member, in any order. */
   void receives(CoreMember member, Message message) {
     boolean acknowledges =
         message instanceof Message.AppendAccepted || message instanceof Message.HeartbeatResponse;
@@ -146,8 +146,8 @@ final class CoreInvariants {
       decisions.stepped(core, effects);
     }
     // I4: terms never decrease.
-    check(role.term() >= member.term, () -> "I4 the term of " + name + " fell");
-    check(role.commit() >= member.commit, () -> "I4 the commit index of " + name + " fell");
+    check(role.term() >= member.term, () -> "I4 the term of " + name + " decreased");
+    check(role.commit() >= member.commit, () -> "I4 the commit index of " + name + " decreased");
     check(core.applied() <= role.commit(), () -> "I4 " + name + " applied beyond commit");
     check(role.commit() <= core.lastIndex(), () -> "I4 " + name + " committed beyond its log");
     Effects.Persist persist = effects.persist();
@@ -162,7 +162,7 @@ final class CoreInvariants {
       }
       check(
           persist.truncateFrom() == 0 || role.kind() != RoleKind.LEADER,
-          () -> "I2 leader " + name + " cut its own log");
+          () -> "I2 leader " + name + " truncated its own log");
       if (persist.truncateFrom() != 0) {
         reach("log cut off");
       }
@@ -170,7 +170,7 @@ final class CoreInvariants {
         Entry same = member.diskLog.get(persist.snapshot().index());
         check(
             same == null || !member.pending.isEmpty() || same.term() != persist.snapshot().term(),
-            () -> "I14 " + name + " throws a log away that holds the state it was sent, and more");
+            () -> "I14 " + name + " discards a log that extends beyond the snapshot it received");
         reach(persist.snapshot().index() > 1 ? "snapshot installed" : "small snapshot installed");
       }
     }
@@ -194,7 +194,8 @@ final class CoreInvariants {
       committed(member, index);
     }
     for (Entry entry : effects.apply()) {
-      check(member.holdsDurably(entry), () -> "O3 " + name + " applies what it may lose");
+      check(
+          member.holdsDurably(entry), () -> "O3 " + name + " applies an entry that is not durable");
     }
     effects.dropped().forEach(dropped -> reach("dropped " + dropped.reason()));
     effects
@@ -228,7 +229,7 @@ final class CoreInvariants {
       default -> {}
     }
     if (message instanceof Message.VoteResponse response && response.granted() && !response.pre()) {
-      // I1: one vote per term, and found again after a crash.
+      // I1: a member votes once per term, and the vote survives a crash.
       String key = member.id + "@" + response.header().term();
       Long known = votes.putIfAbsent(key, response.header().to());
       check(known == null || known == response.header().to(), () -> "I1 two votes of n" + key);
@@ -275,8 +276,8 @@ final class CoreInvariants {
   }
 
   private void elected(CoreMember member) {
-    // I3: a leader has every entry committed in earlier terms. It may learn of its election late,
-    // when others have led since.
+    // I3: a leader has every entry committed in earlier terms. It may learn of its election after
+    // others have led.
     RaftCore core = member.core();
     long term = core.role().term();
     TreeMap<Long, Entry> window = new TreeMap<>();
@@ -296,7 +297,7 @@ final class CoreInvariants {
       entry = candidate.index() == index ? candidate : entry;
     }
     if (entry == null) {
-      return; // It came with a snapshot of committed entries.
+      return; // The entry arrived in a snapshot of committed entries.
     }
     Entry known = committed.putIfAbsent(index, entry);
     check(known == null || known.equals(entry), () -> "I3 two committed entries at " + index);
@@ -305,7 +306,7 @@ final class CoreInvariants {
       if (entry.term() < core.role().term()) {
         reach("entry of an older term committed");
       }
-      // I6: durably on a quorum of the members that this leader counts.
+      // I6: the entry is durable on a quorum of this leader's configuration.
       Configuration configuration = core.configuration();
       int holders = 0;
       for (int i = 0; i < configuration.voterCount(); i++) {

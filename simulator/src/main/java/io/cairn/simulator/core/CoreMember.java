@@ -36,14 +36,14 @@ final class CoreMember {
   private final Configuration founders;
   private final CoreCluster cluster;
 
-  // Survives a crash.
+  // These fields survive a crash.
   HardState diskState = HardState.INITIAL;
   final TreeMap<Long, Entry> diskLog = new TreeMap<>();
   long diskCut;
   long diskCutTerm;
   SnapshotPoint engine;
 
-  // Does not survive a crash.
+  // These fields do not survive a crash.
   @Nullable RaftCore core;
   final Deque<Persist> pending = new ArrayDeque<>();
   private final Deque<Outgoing> waiting = new ArrayDeque<>();
@@ -119,7 +119,7 @@ final class CoreMember {
     return core;
   }
 
-  /** The core's entries; those without content as they are on disk. */
+  /** The core's entries. Those whose content is not in memory are read from the disk. */
   List<Entry> window() {
     List<Entry> whole = new ArrayList<>();
     for (Entry entry : core().window()) {
@@ -152,7 +152,7 @@ final class CoreMember {
     step(List.of());
   }
 
-  /** What a log returns at a start: the content of later commands stays on disk. */
+  /** Returns the entries as a log does at a start: the content of later commands stays on disk. */
   private List<Entry> loaded(Collection<Entry> stored) {
     List<Entry> loaded = new ArrayList<>();
     long bytes = 0;
@@ -245,7 +245,7 @@ final class CoreMember {
     for (int i = 0; i < countMax && core != null && !unapplied.isEmpty(); i++) {
       Entry entry = unapplied.removeFirst();
       if (entry.index() <= state.index()) {
-        continue; // a snapshot has overtaken it
+        continue; // a snapshot has replaced it
       }
       cluster.invariants().applied(this, entry);
       if (entry.kind() == EntryKind.CONFIGURATION) {
@@ -268,7 +268,7 @@ final class CoreMember {
     step(new Input.Propose(0, List.of(Bytes.utf8(text)), List.of(text)));
   }
 
-  /** The entries that would be found after a crash now. */
+  /** Whether the entry would survive a crash at this moment. */
   boolean holdsDurably(Entry entry) {
     Entry stored = diskLog.get(entry.index());
     return stored == null
@@ -282,7 +282,7 @@ final class CoreMember {
   }
 
   private void release() {
-    // A single queue, as in a shell: a waiting message delays those behind it.
+    // There is a single queue, as in the runtime: a waiting message delays those after it.
     while (!waiting.isEmpty() && waiting.getFirst().after() <= durableToken) {
       Message message = waiting.removeFirst().message();
       cluster.invariants().sent(this, message);

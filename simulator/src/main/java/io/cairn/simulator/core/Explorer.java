@@ -90,7 +90,7 @@ public final class Explorer {
 
   private final long statesMax;
 
-  /** A number for each different part of a state; states are equal if their numbers are. */
+  /** Assigns a number to each distinct part of a state. States are equal if their numbers are. */
   private final Map<Object, Integer> numbers = new HashMap<>();
 
   // Hashes of those numbers: among a hundred million states, two share a hash with a probability of
@@ -105,10 +105,10 @@ public final class Explorer {
   }
 
   /**
-   * Explores.
+   * Runs the search.
    *
-   * @param statesMax the number of different states after which the search gives up
-   * @throws InvariantViolation if an invariant can be broken, with the sequence of events
+   * @param statesMax the number of distinct states after which the search gives up
+   * @throws InvariantViolation if an invariant can be violated; the message lists the events
    */
   public static Explored explore(Bounds bounds, long statesMax) {
     Explorer explorer = new Explorer(statesMax);
@@ -162,7 +162,7 @@ public final class Explorer {
     return mix(key + underWay);
   }
 
-  /** The finalizer of SplitMix64, behind its increment. */
+  /** One step of SplitMix64: the increment, then the finalizer. */
   private static long mix(long value) {
     long mixed = value + 0x9E3779B97F4A7C15L;
     mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;

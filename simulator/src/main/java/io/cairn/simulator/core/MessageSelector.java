@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 final class MessageSelector {
   private MessageSelector() {}
 
-  /** Those of {@code [kind...] [n1->n2|n1<->n2|n1->|->n2]}; all if there are no words. */
+  /** Parses {@code [kind...] [n1->n2|n1<->n2|n1->|->n2]}. Without words, all messages match. */
   static Predicate<Message> of(List<String> words, CoreCluster cluster) {
     List<String> kinds = words.stream().filter(word -> !word.contains("->")).toList();
     List<Predicate<Message>> links =
@@ -37,7 +37,7 @@ final class MessageSelector {
             && (to.isEmpty() || message.header().to() == cluster.idOf(to));
   }
 
-  /** The word for it. */
+  /** The name of a message's kind in a scenario. */
   static String kind(Message message) {
     return switch (message) {
       case Message.VoteRequest _, Message.VoteResponse _ -> "vote";

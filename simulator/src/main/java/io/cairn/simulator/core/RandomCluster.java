@@ -17,12 +17,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A cluster of bare cores that loses, repeats and reorders messages, crashes with and without what
- * was not synced yet, splits, and changes its members; the invariants are checked after every step.
- * When the faults end the cluster must come to agree and to accept proposals again.
+ * A cluster of bare cores under random faults. Messages are lost, duplicated and reordered; members
+ * crash and may lose unsynced data; the network is partitioned; the membership changes. The
+ * invariants are checked after every step. When the faults stop, the cluster must converge and
+ * accept proposals again.
  *
- * <p>It knows no time and no engine, so it gets into a corner of the protocol thousands of times
- * sooner than whole members do.
+ * <p>There is no clock and no engine, so it reaches corner cases of the protocol thousands of times
+ * faster than whole members do.
  */
 @OnLane("owner")
 public final class RandomCluster {
@@ -50,31 +51,33 @@ public final class RandomCluster {
         new Settings(
             5, 1, dice.below(4) != 0, 200, 4, 400, 300, 500, 50, dice.below(2) * 300, memory, 200);
     for (long id = 1; id <= size + 1; id++) {
-      // The last one is not a founder; it may be added later.
+      // The last member is not in the initial configuration; it may be added later.
       cluster.members.put(id, new CoreMember(id, 0, settings, founders, cluster));
     }
     cluster.members.values().forEach(this::start);
   }
 
   /**
-   * Plays one.
+   * Runs one cluster.
    *
-   * @return how often each rare situation came about
-   * @throws InvariantViolation if a promise is broken
+   * @return how often each rare situation occurred
+   * @throws InvariantViolation if an invariant is violated
    */
   public static Map<String, Integer> play(long seed) {
     RandomCluster world = new RandomCluster(seed);
     world.run();
-    // Safety was checked at every step; see there why no member can lead.
+    // Safety was checked at every step. See dependsOnARemovedMember for why no member can lead.
     if (!world.dependsOnARemovedMember()) {
-      InvariantViolation.check(world.leaders().size() == 1, "L1 no member leads in the end");
       InvariantViolation.check(
-          world.proposalIsAppliedEverywhere(), "L2 a proposal is not applied everywhere");
+          world.leaders().size() == 1, "the cluster has one leader after the faults (L1)");
+      InvariantViolation.check(
+          world.proposalIsAppliedEverywhere(),
+          "every member applies a proposal after the faults (L2)");
     }
     return world.cluster.invariants().reached();
   }
 
-  /** Plays one, and {@value #FURTHER} more whose seeds follow from it. */
+  /** Runs one cluster, and {@value #FURTHER} more whose seeds are derived from {@code seed}. */
   public static Map<String, Integer> playSome(long seed) {
     Map<String, Integer> reached = new TreeMap<>(play(seed));
     SplitMixRng further = new SplitMixRng(seed);
@@ -98,7 +101,7 @@ public final class RandomCluster {
   }
 
   private void run() {
-    // Dice of their own, so that the course of all other clusters does not depend on them.
+    // A separate random stream keeps the course of all other clusters independent of this choice.
     Rng chance = dice.split("comebacks");
     Comeback comeback = new Comeback(cluster, chance);
     boolean leadersReturn = size >= Comeback.MEMBERS_MIN && chance.below(2) == 0;
@@ -153,7 +156,7 @@ public final class RandomCluster {
     if (cluster.network.isEmpty()) {
       return;
     }
-    // Mostly in order, as connections deliver; sometimes any.
+    // Deliver mostly in order, as connections do, and sometimes at random.
     int at = dice.below(4) == 0 ? dice.below(cluster.network.size()) : 0;
     Message message = cluster.network.get(at);
     int fate = dice.below(100);
@@ -167,7 +170,7 @@ public final class RandomCluster {
     }
   }
 
-  /** Something arrives that was sent long ago: its sender may lead another term by now. */
+  /** Delivers a message that was sent long ago. Its sender may lead another term by now. */
   private void deliverLate() {
     if (!late.isEmpty()) {
       cluster.hand(late.remove(dice.below(late.size())));
@@ -262,10 +265,10 @@ public final class RandomCluster {
   }
 
   /**
-   * Whether one of two voters was removed, has acknowledged an entry since, and the other has lost
-   * that entry in a crash before it learned of the removal. It needs the vote of the removed member
-   * and cannot have it. A known limit of changes that take effect when they are applied, in etcd as
-   * well; about one in forty thousand of these clusters comes to it.
+   * Whether the cluster is stuck on the vote of a removed member. This happens if one of two voters
+   * was removed, and the other crashed and lost an acknowledged entry before it learned of the
+   * removal. It is a known limit of changes that take effect when they are applied, and etcd shares
+   * it. About one in 40,000 of these clusters reaches this state.
    */
   private boolean dependsOnARemovedMember() {
     for (CoreMember removed : cluster.members.values()) {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Carries out the commands of a scenario, one at a time. Nothing moves by itself: no time passes
- * and no message arrives but by a command. Persists and applies complete at once unless held.
+ * Carries out the commands of a scenario, one at a time. Time passes and messages arrive only on
+ * command. Persists and applies complete at once unless held.
  *
  * <pre>
  * cluster voters=n1..n3 [learners=n4] [others=n5] [election=10] [prevote=off] [window=0] [uncommitted=100]
@@ -30,14 +30,14 @@ import java.util.function.Predicate;
  * read n1 r1                 r1 is the reader's name
  * transfer n1 n2
  * deliver|drop|duplicate|hold [kind...] [n1->n2|n1<->n2|n1->|->n2]
- * release                    what is held may move again
+ * release                    held messages can be delivered again
  * settle                     deliver everything until nothing moves
  * partition n1,n2|n3 ; heal ; unreachable n1 n2
  * hold-persist|hold-apply n1 ; persist|apply n1 [count] ; free n1
  * crash n1 [lose-unsynced|torn] ; restart n1 ; wipe n1 incarnation
- * corrupt n1 index           the disk of n1, which is down, forgets what lies behind
+ * corrupt n1 index           the disk of n1, which is down, loses the later entries
  * barrier n1 ; cut-log n1 index ; install n1->n2 [fails]
- * stops n1 command           the command makes n1 end itself
+ * stops n1 command           the command makes n1 exit
  * show n1|all field...       see {@link StateFormatter#field}
  * </pre>
  *
@@ -108,7 +108,7 @@ public final class ScenarioRunner {
       case "install" -> install(words);
       case "stops" -> stops(member(words.getFirst()), words.subList(1, words.size()));
       case "show" -> show(words);
-      default -> throw new IllegalArgumentException("no command '" + verb + "'");
+      default -> throw new IllegalArgumentException("unknown command '" + verb + "'");
     }
   }
 
@@ -252,7 +252,7 @@ public final class ScenarioRunner {
           case "lose-unsynced" -> Integer.MAX_VALUE;
           case "torn" -> 1;
           case "" -> 0;
-          default -> throw new IllegalArgumentException("no way to crash: " + how);
+          default -> throw new IllegalArgumentException("unknown kind of crash: " + how);
         });
     member.holdPersist = false;
     member.holdApply = false;
@@ -269,12 +269,12 @@ public final class ScenarioRunner {
     cluster.install(cluster.idOf(ends[0]), cluster.idOf(ends[1]), !words.contains("fails"));
   }
 
-  /** A member that detects an inconsistency ends its process. */
+  /** Runs a command that must make the member detect an inconsistency and exit. */
   private void stops(CoreMember member, List<String> words) {
     String why;
     try {
       carryOut(words.getFirst(), words.subList(1, words.size()));
-      throw new IllegalStateException("n" + member.id + " goes on");
+      throw new IllegalStateException("n" + member.id + " did not exit");
     } catch (InvariantViolation violation) {
       why = String.valueOf(violation.getMessage()).split(":", 2)[0];
     }
@@ -312,7 +312,7 @@ public final class ScenarioRunner {
     return words.size() > at ? Integer.parseInt(words.get(at)) : 1;
   }
 
-  /** {@code n1,n3} or {@code n1..n3}. */
+  /** Parses {@code n1,n3} or {@code n1..n3}. */
   private static List<Long> ids(String names) {
     List<Long> ids = new ArrayList<>();
     for (String part : names.isEmpty() ? new String[0] : names.split(",", -1)) {

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * soon as possible, and a crashed member restarts at once; everything else may be delayed.
  */
 final class SmallWorld {
-  /** The ticks without a leader that start a campaign. */
+  /** The election timeout in ticks. */
   private static final int ELECTION_TICKS = 2;
 
   /**
@@ -81,7 +81,7 @@ final class SmallWorld {
     this.left = other.left.clone();
   }
 
-  /** The same world at the same moment. */
+  /** An independent copy of this state. */
   SmallWorld copy() {
     return new SmallWorld(this);
   }
@@ -90,7 +90,10 @@ final class SmallWorld {
     return cluster.invariants();
   }
 
-  /** Together with {@link #messages}, equal for states with the same possible future and checks. */
+  /**
+   * The parts of the state. Together with {@link #messages}, they determine all future events and
+   * checks.
+   */
   List<Object> parts() {
     List<Object> parts = new ArrayList<>();
     cluster.members.values().forEach(member -> parts.add(member.situation()));
@@ -99,7 +102,7 @@ final class SmallWorld {
     return parts;
   }
 
-  /** What is under way. */
+  /** The messages in flight. */
   List<Message> messages() {
     return cluster.network;
   }
@@ -237,7 +240,7 @@ final class SmallWorld {
     return left.getOrDefault(what, 0) > 0;
   }
 
-  /** Uses up one bounded event, and returns how many there were. */
+  /** Uses up one bounded event, and returns how many were left before. */
   private int spend(Scarce what) {
     int before = left.getOrDefault(what, 0);
     left.put(what, before - 1);

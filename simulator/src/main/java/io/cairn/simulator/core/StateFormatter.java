@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 final class StateFormatter {
   private StateFormatter() {}
 
-  /** What is known of a member by a name. */
+  /** Formats the named field of a member. */
   static String field(CoreCluster cluster, CoreMember member, String name) {
     RaftCore core = member.core();
     return switch (name) {
@@ -46,7 +46,7 @@ final class StateFormatter {
               .map(StateFormatter::describe)
               .toList()
               .toString();
-      default -> throw new IllegalArgumentException("no field '" + name + "'");
+      default -> throw new IllegalArgumentException("unknown field '" + name + "'");
     };
   }
 

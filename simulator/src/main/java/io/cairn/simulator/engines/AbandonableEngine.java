@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A real engine in a process that may end without closing anything. The operating system would
- * release its resources; here that is done in the order that S11 requires.
+ * A real engine in a process that may exit without closing anything. The operating system would
+ * release its resources; this class does so in the order that S11 requires.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AbandonableEngine implements ForwardingEngine {

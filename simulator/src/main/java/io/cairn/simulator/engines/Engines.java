@@ -7,28 +7,29 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 
 /**
- * The engines on one simulated disk, by folder. They outlive the processes of their member, of
- * which one runs at a time.
+ * The engines on one simulated disk, by directory. They outlive the processes of their member,
+ * which run one at a time.
  */
 @OnLane("simulation")
 public interface Engines {
   /**
-   * Opens the engine of a folder for the running process; a new engine if the folder is empty.
+   * Opens the engine of a directory for the running process; a new engine if the directory is
+   * empty.
    *
    * @return the engine, which the process may close, or leave to {@link #processDied}
    * @throws StorageException as the engine's backend throws
    */
   StorageEngine open(String folder);
 
-  /** Empties a folder, in which nothing is open. */
+  /** Empties a directory, in which nothing is open. */
   void clear(String folder);
 
   /**
-   * The process has ended at this moment: every folder has the content that a crash leaves. Open
-   * engines must not be used any more except for closing them, which is harmless. Only memory is
-   * held afterwards.
+   * Simulates a crash of the process: every directory keeps the content that a crash would leave.
+   * Open engines must not be used afterwards, except to close them. No resource other than memory
+   * is held afterwards.
    *
-   * @param rng decides where a contract allows several outcomes
+   * @param rng chooses among the outcomes that a contract allows
    * @return how many engines are known to have lost commits
    */
   int processDied(Rng rng);

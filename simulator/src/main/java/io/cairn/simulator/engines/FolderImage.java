@@ -12,17 +12,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The complete content of a folder at one moment. */
+/** The complete content of a directory at one moment. */
 final class FolderImage {
-  /** A folder with nothing in it. */
+  /** An empty directory. */
   static final FolderImage EMPTY = new FolderImage(new TreeMap<>());
 
   private static final int READINGS_MAX = 1000;
 
-  /** Stands for a folder within the folder. */
+  /** Marks a subdirectory. */
   private static final byte[] FOLDER = new byte[0];
 
-  /** By path within the folder, so that a folder comes before what is in it. */
+  /** The entries by relative path, so that a directory sorts before its content. */
   private final Map<Path, byte[]> entries;
 
   private FolderImage(Map<Path, byte[]> entries) {
@@ -30,11 +30,11 @@ final class FolderImage {
   }
 
   /**
-   * The current content of a folder, even if an engine's own threads may be writing there. Two
-   * equal consecutive readings show the content between them, file by file; an engine without calls
-   * comes to rest.
+   * Reads a directory that an engine's background threads may be writing to. The read is repeated
+   * until two consecutive results are equal, which happens once an idle engine has finished its
+   * work.
    *
-   * @throws IOException if it does not, or if a file cannot be read
+   * @throws IOException if the files keep changing, or if a file cannot be read
    */
   static FolderImage of(Path folder) throws IOException {
     FolderImage last = read(folder);
@@ -46,7 +46,7 @@ final class FolderImage {
       last = next;
     }
     throw new IOException(
-        "the files in '%s' do not come to rest: they changed in each of %d readings"
+        "the files in '%s' keep changing: they differed in each of %d reads"
             .formatted(folder, READINGS_MAX));
   }
 
@@ -57,7 +57,7 @@ final class FolderImage {
         entries.put(
             folder.relativize(path), Files.isDirectory(path) ? FOLDER : Files.readAllBytes(path));
       } catch (NoSuchFileException e) {
-        // Removed since the listing: the next reading will show it.
+        // The file was removed after the listing; the next read will notice that.
       }
     }
     return new FolderImage(entries);
@@ -75,7 +75,7 @@ final class FolderImage {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // The mark of a folder is that array itself.
+  @SuppressWarnings("ReferenceEquality") // A directory is marked by the identity of that array.
   private boolean holdsTheSameAs(FolderImage other) {
     return entries.keySet().equals(other.entries.keySet())
         && entries.entrySet().stream()
@@ -86,8 +86,8 @@ final class FolderImage {
             });
   }
 
-  /** Puts everything into a folder that is empty. */
-  @SuppressWarnings("ReferenceEquality") // As above.
+  /** Writes the content into an empty directory. */
+  @SuppressWarnings("ReferenceEquality") // A directory is marked by the identity of its array.
   void writeTo(Path folder) throws IOException {
     for (Map.Entry<Path, byte[]> entry : entries.entrySet()) {
       Path path = folder.resolve(entry.getKey());

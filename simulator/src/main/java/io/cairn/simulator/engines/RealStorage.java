@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Engines of a backend. While a process runs, a folder of the simulated disk is a real one;
- * otherwise it is an image of its files in memory, so that copies of it cost nothing.
+ * The engines of a real backend. While a process runs, each directory of the simulated disk is a
+ * real directory. Otherwise it is an immutable image in memory, which is free to copy.
  */
 @OnLane("simulation")
 final class RealStorage implements Storage {
@@ -47,10 +47,10 @@ final class RealStorage implements Storage {
     private final EventQueue queue;
     private final List<Table> tables;
 
-    /** The content of folders when the last process ended. */
+    /** The content of directories when the last process ended. */
     private final Map<String, FolderImage> images;
 
-    /** The folders that the running process uses. */
+    /** The directories that the running process uses. */
     private final Map<String, InUse> inUse = new TreeMap<>();
 
     Folders(EventQueue queue, List<Table> tables, Map<String, FolderImage> images) {
@@ -82,7 +82,7 @@ final class RealStorage implements Storage {
     public int processDied(Rng rng) {
       inUse.forEach((folder, used) -> images.put(folder, used.end()));
       inUse.clear();
-      return 0; // The engine does not report it.
+      return 0; // A real engine does not report lost commits.
     }
 
     @Override
@@ -93,7 +93,7 @@ final class RealStorage implements Storage {
     }
   }
 
-  /** A real folder, and the engines opened in it. */
+  /** A real directory, and the engines opened in it. */
   private final class InUse {
     private final Path folder;
     private final List<AbandonableEngine> opened = new ArrayList<>();
@@ -118,7 +118,7 @@ final class RealStorage implements Storage {
       return engine;
     }
 
-    /** Its content while the engines are open. */
+    /** The content of the directory while the engines are open. */
     FolderImage image() {
       try {
         return FolderImage.of(folder);

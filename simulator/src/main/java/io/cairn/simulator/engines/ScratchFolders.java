@@ -8,10 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Temporary folders for engines, deleted at the latest with the end of the JVM. They are in memory
- * if the machine has a suitable file system with enough space, and otherwise below {@code
- * java.io.tmpdir}: simulated power failures do not affect them, so waiting for a disk would only
- * cost time.
+ * Temporary directories for engines, deleted when the JVM exits at the latest. They are on a memory
+ * file system if there is one with enough space, and otherwise below {@code java.io.tmpdir}.
+ * Simulated power failures do not affect them, so a real disk would only cost time.
  */
 final class ScratchFolders {
   private static final Path MEMORY = Path.of("/dev/shm");
@@ -21,7 +20,7 @@ final class ScratchFolders {
 
   private ScratchFolders() {}
 
-  /** A new one, empty. */
+  /** Creates an empty directory. */
   static Path create() throws IOException {
     return Files.createTempDirectory(ROOT, "engine");
   }

@@ -11,11 +11,11 @@ import java.util.List;
 /** The storage engines of a simulated member. */
 @OnLane("simulation")
 public interface Storage {
-  /** The name in the member's directory, which is never opened with another one. */
+  /** The backend name that is recorded in the member's directory. */
   String name();
 
   /**
-   * The engines of a new disk: none yet.
+   * Returns the engines of a new disk, which has none yet.
    *
    * @param queue their clock
    * @param tables every table that will be used
@@ -23,8 +23,8 @@ public interface Storage {
   Engines onNewDisk(EventQueue queue, List<Table> tables);
 
   /**
-   * Sorted maps that keep the rules of {@code io.cairn.spi.storage} as weakly as allowed: a crash
-   * undoes any number of the newest commits down to the last barrier. By far the fastest.
+   * Sorted maps that give only the guarantees that {@code io.cairn.spi.storage} requires: a crash
+   * undoes any number of the commits since the last barrier. This is by far the fastest storage.
    */
   static Storage model() {
     return new ModelStorage();

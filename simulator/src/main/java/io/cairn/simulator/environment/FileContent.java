@@ -13,7 +13,7 @@ import java.util.List;
  */
 @OnLane("simulation")
 final class FileContent {
-  /** Bytes at a position; none if only the size changes. */
+  /** Bytes written at a position; empty if only the size changes. */
   record Write(long at, Bytes bytes, long sizeAfter) {}
 
   /** A write that may still be lost, or that a failed sync has lost for good. */
@@ -21,7 +21,7 @@ final class FileContent {
     final Write write;
     boolean lost;
 
-    /** The time at which the sync ends that makes it durable. */
+    /** The completion time of the sync that makes the write durable. */
     long durableAtNanos = Long.MAX_VALUE;
 
     Pending(Write write) {

@@ -16,16 +16,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member's process: its lanes, its clock, its log, its end. Its pending tasks end with
- * it.
+ * One run of a member's process, with its lanes, clock and log. Its pending tasks are dropped when
+ * it exits.
  */
 @OnLane("simulation")
 public final class MemberLife implements Scheduler, TimeSource, ProcessExit, EventLog {
-  // The name that consensus uses.
+  // The name that the consensus engine gives to its log lane.
   private static final String LOG_LANE = "log";
   private static final String CONSENSUS_LANE = "raft";
 
-  /** The wall clock of the world at its beginning. */
+  /** The wall-clock time at which the simulation begins. */
   private static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
 
   /**
@@ -36,19 +36,19 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
    * @param slowness the duration of every task, as a multiple of a healthy machine's
    */
   public record Machine(double clockRate, long wallOffsetMillis, int slowness) {
-    /** Exact and fast. */
+    /** A fast machine with an exact clock. */
     public static final Machine HEALTHY = new Machine(1, 0, 1);
   }
 
   /** Observes a process. */
   public interface Observer {
-    /** A message was logged, whatever its level. */
+    /** Called for every log message, whatever its level. */
     void logged(String message, Field... fields);
 
-    /** Something of the process has run, and the process is still alive. */
+    /** Called after each task of the process, if the process is still alive. */
     void ran();
 
-    /** The process has ended itself, with this message and cause. */
+    /** Called when the process exits by itself, with its message and cause. */
     void ended(String what, Throwable cause);
   }
 
@@ -63,7 +63,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   private long pausedUntilNanos;
   private @Nullable SimulatedLane running;
 
-  /** Whether the lane of consensus waits for what the lane of the log is doing. */
+  /** Whether the consensus lane waits for the work of the log lane. */
   private final boolean waitsForLog;
 
   private long logBusyUntilNanos;
@@ -96,7 +96,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     return alive;
   }
 
-  /** Ends the process at once. */
+  /** Kills the process. */
   public void kill() {
     if (alive) {
       alive = false;
@@ -104,7 +104,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     }
   }
 
-  /** Runs {@code task} once when the process has ended for whatever reason; it must be alive. */
+  /** Runs {@code task} once when the process exits for any reason. The process must be alive. */
   public void whenOver(Runnable task) {
     whenOver.add(task);
   }
@@ -124,7 +124,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     return queue.now() < pausedUntilNanos;
   }
 
-  /** Pauses the process until then; its clock continues. */
+  /** Pauses the process until the given time. Its clock keeps running. */
   public void pauseUntil(long nanos) {
     pausedUntilNanos = Math.max(pausedUntilNanos, nanos);
   }
@@ -186,7 +186,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     try {
       task.run();
     } catch (MemberStopped stopped) {
-      // It has been reported already.
+      // The exit has already been reported.
     } catch (RuntimeException | Error broken) {
       end("an error that must not be caught", broken);
     }
@@ -204,7 +204,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   }
 
   @Override
-  @SuppressWarnings("DoNotCallSuggester") // In the simulation it never returns.
+  @SuppressWarnings("DoNotCallSuggester") // In the simulation, this method never returns.
   public Error fail(String what, Throwable cause) {
     end(what, cause);
     throw new MemberStopped(what, cause);
@@ -229,7 +229,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     queue.note(line.toString());
   }
 
-  /** Tasks one after another, each an event of its own. */
+  /** A lane that runs each task as a separate event. */
   private final class SimulatedLane implements Lane {
     private final String laneName;
     private final String event;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.environment;
 
-/** A member has ended itself; thrown through the code that asked for it. */
+/** Thrown to unwind the stack of a member that exits by itself. */
 public final class MemberStopped extends Error {
   private static final long serialVersionUID = 1L;
 

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A sorted map that keeps its contract as weakly as allowed: commits are atomic, and a crash may
- * undo any number of the newest ones down to the last barrier.
+ * A sorted map that gives only the guarantees of the contract: commits are atomic, and a crash may
+ * undo any number of the commits since the last barrier.
  */
 @ThreadSafe
 public final class ModelEngine implements ForwardingEngine {
@@ -33,7 +33,7 @@ public final class ModelEngine implements ForwardingEngine {
   /** The states after each commit since the last barrier. */
   private final List<StorageView> sinceBarrier = new ArrayList<>();
 
-  /** An empty engine whose barriers take so long. */
+  /** An empty engine whose barriers take {@code barrierNanos}. */
   public ModelEngine(EventQueue queue, List<Table> tables, long barrierNanos) {
     this.queue = queue;
     this.tables = tables;
@@ -73,7 +73,7 @@ public final class ModelEngine implements ForwardingEngine {
     return new ModelEngine(this, kept == 0 ? durable : sinceBarrier.get(kept - 1));
   }
 
-  /** The engine opened again by the same process: nothing is lost, and nothing more is durable. */
+  /** Reopens the engine within the same process. Nothing is lost, and nothing becomes durable. */
   public ModelEngine reopen() {
     ModelEngine opened =
         new ModelEngine(this, sinceBarrier.isEmpty() ? durable : sinceBarrier.getLast());

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 final class NetworkEnd implements PeerNetwork {
-  /** The most messages in flight from one member to another. */
+  /** The maximum number of messages in flight from one member to another. */
   private static final int UNDER_WAY_MAX = 4096;
 
-  /** The interval of attempts to connect. */
+  /** The interval between connection attempts. */
   private static final long REDIAL_NANOS = 60_000_000;
 
   /** One direction of a connection, between two runs. */
@@ -184,7 +184,10 @@ final class NetworkEnd implements PeerNetwork {
         });
   }
 
-  /** Another run has connected: its messages will follow. It is answered, known or not. */
+  /**
+   * Called when another run has connected. This endpoint responds whether or not it knows the
+   * member.
+   */
   private void hear(NetworkEnd from) {
     Peer peer = peers.computeIfAbsent(from.member, _ -> new Peer());
     if (peer.heardBoot != from.boot || peer.heardIncarnation != from.incarnation) {
@@ -200,12 +203,12 @@ final class NetworkEnd implements PeerNetwork {
     }
   }
 
-  /** Whether it knows a member, by configuration or connection. */
+  /** Whether this endpoint knows a member, from the configuration or from a connection. */
   boolean knows(long other) {
     return peers.containsKey(other);
   }
 
-  /** The connection to another member, or to that run of it, is broken. */
+  /** Reports a broken connection to another member, or to one run of it. */
   void lose(long other, @Nullable NetworkEnd ofLife) {
     Peer peer = peers.get(other);
     if (peer == null || peer.connection == null) {
@@ -225,7 +228,7 @@ final class NetworkEnd implements PeerNetwork {
     Watcher observer = watcher;
     if (!peer.lossReported && observer != null) {
       peer.lossReported = true;
-      // On a lane of the network, not within send().
+      // Notify on a lane of the network, not within send().
       network.queue.after(1000, "lost", () -> life.enter(() -> observer.lost(other)));
     }
   }
@@ -272,7 +275,7 @@ final class NetworkEnd implements PeerNetwork {
     arrive(connection, channel, message, arrival, false);
     if (wild && network.rng.below(1000) < wire.wild()) {
       network.counters.repeated++;
-      // Possibly much later, when the connection and its members may have changed.
+      // The duplicate may arrive much later, when the connection and its members have changed.
       long again = arrival + network.delay(wire) * (network.rng.below(20) == 0 ? 1000 : 2);
       arrive(connection, channel, message, again, true);
     }

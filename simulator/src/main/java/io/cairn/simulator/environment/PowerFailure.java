@@ -6,8 +6,9 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 
 /**
- * One power failure, and its effect on data that is not durable: everything or nothing survives, or
- * any writes, any sectors of each, or each up to some sector. The same effect applies to all files.
+ * The effect of one power failure on data that is not durable. What survives is one of: everything,
+ * nothing, a random subset of the writes, random sectors of each write, or a prefix of each write.
+ * The same choice applies to all files.
  */
 @OnLane("simulation")
 final class PowerFailure {
@@ -53,7 +54,7 @@ final class PowerFailure {
     return tornWrites;
   }
 
-  /** The write with some of its sectors unchanged: any of them, or all from one on. */
+  /** Returns the write with some of its sectors left unwritten: either random ones or a suffix. */
   private FileContent.Write torn(FileContent.Write write, FileContent content) {
     byte[] bytes = write.bytes().toByteArray();
     long first = write.at() / SECTOR;

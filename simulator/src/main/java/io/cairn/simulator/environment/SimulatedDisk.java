@@ -18,16 +18,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's disk, which outlives its processes. It knows which data is durable: everything before
- * a completed sync. Of later changes a crash keeps a random allowed subset: writes completely, torn
- * at sectors or not at all; names and data independently of each other.
+ * A member's disk, which outlives its processes. Data is durable once a sync has completed. A crash
+ * keeps a random subset of later changes: each write survives whole, torn at sector boundaries, or
+ * not at all, and directory changes survive independently of file data.
  *
- * <p>A sync returns at once and {@linkplain EventQueue#elapse takes} its time. If {@linkplain
- * #syncsAreInvisibleWhile its completion is not visible} before that time is over, the power may
- * fail meanwhile: then it has guaranteed nothing yet. Elsewhere its data is durable at once.
+ * <p>A sync returns at once and {@linkplain EventQueue#elapse takes} virtual time. If {@linkplain
+ * #syncsAreInvisibleWhile its completion is invisible} during that time, a power failure can still
+ * lose the data. Otherwise the data is durable at once.
  *
- * <p>After a failed sync the operating system considers the pages clean, but the medium never got
- * them. A repeated sync reports success, and the data is missing after a crash.
+ * <p>After a failed sync the operating system considers the pages clean, although they never
+ * reached the medium. A repeated sync reports success, and the data is missing after a crash.
  */
 @ThreadSafe // A simulation has only one thread.
 public final class SimulatedDisk implements Disk {
@@ -42,11 +42,11 @@ public final class SimulatedDisk implements Disk {
    */
   public record Health(
       long syncNanos, long slowSyncNanos, int slowSyncs, int syncErrors, int writeErrors) {
-    /** Syncs of a good disk, and no errors. */
+    /** A fast disk without errors. */
     public static final Health GOOD = new Health(300_000, 0, 0, 0, 0);
   }
 
-  /** A change of names that may still be lost. */
+  /** A directory change that may still be lost. */
   private record NameChange(
       @Nullable String from, @Nullable String to, @Nullable FileContent content) {
     void apply(TreeMap<String, FileContent> names) {
@@ -116,14 +116,14 @@ public final class SimulatedDisk implements Disk {
     return tornWrites;
   }
 
-  /** Syncs and writes that failed. */
+  /** The number of syncs and writes that failed. */
   public long failures() {
     return failedSyncs + failedWrites;
   }
 
   /**
-   * The process has ended and the machine keeps running: nothing is lost, and open files are
-   * invalid.
+   * Simulates an exit of the process without a power failure. Nothing is lost, and open files
+   * become invalid.
    */
   public void processDied() {
     epoch++;
@@ -131,8 +131,7 @@ public final class SimulatedDisk implements Disk {
   }
 
   /**
-   * The power fails within the machine's next writes, syncs and changes of names, after so many of
-   * them.
+   * Cuts the power after this many further writes, syncs and directory changes.
    *
    * @param then called at that moment
    */
@@ -146,7 +145,7 @@ public final class SimulatedDisk implements Disk {
     operationsLeft = -1;
   }
 
-  /** The power fails: data that is not durable is kept or lost at random. */
+  /** Cuts the power. Data that is not durable is kept or lost at random. */
   public void powerFailed() {
     powerFailed(PowerFailure.atRest(rng));
   }
@@ -408,7 +407,7 @@ public final class SimulatedDisk implements Disk {
       source.get(bytes);
       content.write(
           new FileContent.Write(at, Bytes.of(bytes), Math.max(content.size, at + length)));
-      // If the power fails, it does so in the middle: a part may be on the medium.
+      // The power may fail in the middle of the write, so a part of it may reach the medium.
       operation();
     }
 
@@ -427,7 +426,7 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // Data that an earlier sync of an ended process is still writing is not dirty.
+          // Data that a dead process's sync is still writing is not dirty.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

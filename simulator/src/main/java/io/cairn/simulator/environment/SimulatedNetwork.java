@@ -26,19 +26,19 @@ public final class SimulatedNetwork {
    * @param open whether messages arrive
    * @param delayNanos the mean of the delay, which is distributed exponentially
    * @param lossPerMille how many of a thousand messages are lost
-   * @param wild how many of a thousand are repeated, and as many overtaken
+   * @param wild how many of a thousand are duplicated, and how many are reordered
    */
   public record Wire(boolean open, long delayNanos, int lossPerMille, int wild) {
     /** A local network without faults. */
     public static final Wire GOOD = new Wire(true, 200_000, 0, 0);
 
-    /** The same, cut or not. */
+    /** Returns these properties with the wire open or cut. */
     public Wire withOpen(boolean nowOpen) {
       return new Wire(nowOpen, delayNanos, lossPerMille, wild);
     }
   }
 
-  /** Counts the events of messages. */
+  /** Counts what happens to messages. */
   public static final class Counters {
     long sent;
     long dropped;
@@ -48,7 +48,7 @@ public final class SimulatedNetwork {
     long late;
     long broken;
 
-    /** By name. */
+    /** The counts, by name. */
     public Map<String, Long> byName() {
       Map<String, Long> result = new TreeMap<>();
       result.put("messages sent", sent);
@@ -62,7 +62,7 @@ public final class SimulatedNetwork {
     }
   }
 
-  // Seen by the ends.
+  // These fields are shared with the endpoints.
   final EventQueue queue;
   final Rng rng;
   final Map<Long, NetworkEnd> ends = new TreeMap<>();
@@ -82,12 +82,12 @@ public final class SimulatedNetwork {
     return counters;
   }
 
-  /** The URL of the machine with that number; that of a founder has the founder's number. */
+  /** The URL of the machine with this number. An initial member runs on the machine with its ID. */
   public static String urlOf(long number) {
     return "http://m" + number + ":2380";
   }
 
-  /** A member that is no founder listens on the machine with that number. */
+  /** Places an added member on the machine with this number. */
   public void listen(long number, long member) {
     listeners.put(urlOf(number), member);
   }
@@ -97,7 +97,7 @@ public final class SimulatedNetwork {
     usual = wire;
   }
 
-  /** Sets one direction; a cut breaks its connections after a while. */
+  /** Sets the properties of one direction. A cut breaks its connections after a delay. */
   public void wire(long from, long to, Wire wire) {
     Wire before = wireOf(from, to);
     wires.computeIfAbsent(from, _ -> new TreeMap<>()).put(to, wire);
@@ -112,7 +112,7 @@ public final class SimulatedNetwork {
     wires.clear();
   }
 
-  /** How a direction is now. */
+  /** The current properties of one direction. */
   public Wire wireOf(long from, long to) {
     Map<Long, Wire> ofSender = wires.isEmpty() ? null : wires.get(from);
     Wire set = ofSender == null ? null : ofSender.get(to);
@@ -133,7 +133,7 @@ public final class SimulatedNetwork {
     return end;
   }
 
-  /** A process has ended: its peers notice it soon, or by a timeout. */
+  /** Reports the exit of a process. Its peers notice it through a reset or a timeout. */
   public void died(long member, boolean connectionsReset) {
     for (NetworkEnd other : ends.values()) {
       if (other.knows(member)) {

@@ -4,9 +4,9 @@
  * one thread and determined by one seed.
  *
  * <p>Start reading at {@link io.cairn.virtualtime.EventQueue}. Everything here implements {@code
- * io.cairn.spi.environment} or {@code io.cairn.spi.storage}, as weakly as their contracts allow,
- * and knows neither Raft nor the store: another consensus engine or another kernel can run on it as
- * well.
+ * io.cairn.spi.environment} or {@code io.cairn.spi.storage}, with only the guarantees that their
+ * contracts require, and knows neither Raft nor the store: another consensus engine or another
+ * kernel can run on it as well.
  */
 @NullMarked
 package io.cairn.simulator.environment;

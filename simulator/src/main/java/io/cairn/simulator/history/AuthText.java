@@ -44,7 +44,7 @@ final class AuthText {
           AuthRequest.UserList _,
           AuthRequest.RoleGet _,
           AuthRequest.RoleList _ ->
-          throw new IllegalArgumentException("changes nothing: " + change);
+          throw new IllegalArgumentException("the request is read-only: " + change);
     };
   }
 
@@ -69,7 +69,7 @@ final class AuthText {
       }
       case "forbid" ->
           new AuthRequest.RoleRevokePermission(words.next(), CallText.range(words.next()));
-      default -> throw words.malformed("no change of users '" + verb + "'");
+      default -> throw words.malformed("unknown auth command '" + verb + "'");
     };
   }
 }

@@ -19,16 +19,16 @@ public sealed interface Call {
   /** Deletes a range. */
   record Delete(DeleteRequest request) implements Call {}
 
-  /** Does a transaction. */
+  /** Executes a transaction. */
   record Txn(TxnRequest request) implements Call {}
 
-  /** Forgets history. */
+  /** Compacts the history. */
   record Compact(CompactRequest request) implements Call {}
 
-  /** Makes a lease; with id 0 the store chooses one. */
+  /** Grants a lease. If the ID is 0, the store chooses one. */
   record Grant(long id, long ttlSeconds) implements Call {}
 
-  /** Ends a lease. */
+  /** Revokes a lease. */
   record Revoke(long id) implements Call {}
 
   /** Renews a lease. */
@@ -65,7 +65,7 @@ public sealed interface Call {
     };
   }
 
-  /** As etcd has it: serializable if every operation is a range that says so. */
+  /** As in etcd, a transaction is serializable if all its operations are serializable ranges. */
   private static boolean isSerializable(TxnRequest txn) {
     return txn.success().stream().allMatch(Call::isSerializable)
         && txn.failure().stream().allMatch(Call::isSerializable);

@@ -161,7 +161,7 @@ public final class CallText {
       case "delete" -> new DeleteRequest(range(words.next()), words.take("prev"));
       case "txn" -> txn(words);
       case "missing" -> new Operation.Missing();
-      default -> throw words.malformed("no call '" + verb + "'");
+      default -> throw words.malformed("unknown call '" + verb + "'");
     };
   }
 
@@ -235,7 +235,7 @@ public final class CallText {
           case ">" -> Compare.Result.GREATER;
           case "<" -> Compare.Result.LESS;
           case "!=" -> Compare.Result.NOT_EQUAL;
-          default -> throw words.malformed("no comparison '" + sign + "'");
+          default -> throw words.malformed("unknown comparison '" + sign + "'");
         };
     Compare.Operand operand =
         target == Compare.Target.VALUE

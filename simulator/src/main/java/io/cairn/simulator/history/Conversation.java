@@ -22,7 +22,7 @@ public record Conversation(int client, long member, List<Said> messages) {
 
   /** The kind of a message. */
   public enum Kind {
-    /** A watcher exists from now on. */
+    /** A watcher was created. */
     CREATED,
     /** Events; their last revision is complete. */
     EVENTS,
@@ -30,7 +30,7 @@ public record Conversation(int client, long member, List<Said> messages) {
     FRAGMENT,
     /** Everything up to the revision has been sent. */
     PROGRESS,
-    /** Compaction has ended a watcher, whose id stays in use until it is cancelled. */
+    /** Compaction has cancelled a watcher. Its ID stays in use until the client cancels it. */
     COMPACTED,
     /** A watcher has been cancelled. */
     CANCELED,

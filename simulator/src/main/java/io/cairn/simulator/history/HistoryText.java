@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history as a text file, one fact per line, in any order but for the entries of the log.
+ * A history as a text file, one fact per line, in any order except for the log entries.
  *
  * <pre>
  * #1 c2@3 100..200 put k a =&gt; ok 2            operation 1: client 2, member 3, from 100 to 200 ns
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * promise 7 100..200 ttl=5 [grant]
  * </pre>
  *
- * <p>Messages of a watcher are parted by {@code ;}, the events of one by {@code ,}; {@code @4} is
- * the revision of its header, and {@code ...} says that its last revision goes on in the next
- * message. A line {@code stream} says in which order the watchers of one stream got their messages:
- * the number of the watcher, the kind of the message and the last revision in it.
+ * <p>Messages of a watcher are separated by {@code ;}, and the events of a message by {@code ,};
+ * {@code @4} is the revision of its header, and {@code ...} says that its last revision continues
+ * in the next message. A line {@code stream} says in which order the watchers of one stream got
+ * their messages: the number of the watcher, the kind of the message and the last revision in it.
  */
 public final class HistoryText {
   private HistoryText() {}
@@ -111,7 +111,7 @@ public final class HistoryText {
                 words.numberOption("ttl"),
                 words.take("grant")));
       } else if (!line.startsWith("log ") && !line.startsWith("//") && !line.isBlank()) {
-        throw new IllegalArgumentException("no line of a history: '" + line + "'");
+        throw new IllegalArgumentException("invalid line in a history: '" + line + "'");
       }
     }
     List<LogEntry> log = new ArrayList<>();
@@ -195,7 +195,7 @@ public final class HistoryText {
       case Call.Grant(long id, long ttl) -> new Command.LeaseGrant(id, ttl);
       case Call.Revoke(long id) -> Command.LeaseRevoke.asked(id);
       case Call.Range _, Call.KeepAlive _ ->
-          throw new IllegalArgumentException("is never in the log: " + call);
+          throw new IllegalArgumentException("this call is never in the log: " + call);
     };
   }
 

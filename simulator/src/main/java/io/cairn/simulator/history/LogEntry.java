@@ -6,14 +6,14 @@ import io.cairn.spi.auth.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of the log that the members have agreed on.
+ * An entry of the log that the members have agreed on.
  *
- * @param index its place
+ * @param index its index
  * @param term the term of the leader that appended it
- * @param identity the user who asked for it, anonymous while access control is off
- * @param command what it asks for; null for an entry without effect on the store
- * @param operation the number of the operation that it belongs to, 0 if no client asked for it
- * @param appliedNanos when the first member had applied it
+ * @param identity the user who sent it; anonymous while access control is off
+ * @param command its command; null for an entry without effect on the store
+ * @param operation the number of its operation; 0 if no client sent it
+ * @param appliedNanos when the first member applied it
  */
 public record LogEntry(
     long index,

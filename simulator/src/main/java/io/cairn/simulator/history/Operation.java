@@ -23,7 +23,7 @@ public record Operation(
   /** The call has not returned. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /** Whether it was answered. */
+  /** Whether the call succeeded. */
   public boolean isOk() {
     return outcome instanceof Outcome.Ok;
   }

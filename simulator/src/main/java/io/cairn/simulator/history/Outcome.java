@@ -6,13 +6,13 @@ import io.cairn.spi.store.Reason;
 /** The outcome of a call. */
 public sealed interface Outcome {
   /**
-   * It was answered.
+   * The call succeeded.
    *
    * @param response a result record of {@code io.cairn.spi.store}
    */
   record Ok(Object response) implements Outcome {}
 
-  /** It was refused, and has had no effect. */
+  /** The call was refused and had no effect. */
   record No(Reason reason) implements Outcome {}
 
   /**

@@ -53,10 +53,10 @@ public final class OutcomeText {
   }
 
   /**
-   * Reads the outcome of a call.
+   * Parses the outcome of a call.
    *
-   * @param clusterId what the header of a response says
-   * @param memberId likewise
+   * @param clusterId the cluster ID for the response header
+   * @param memberId the member ID for the response header
    */
   public static Outcome parse(Call call, String line, long clusterId, long memberId) {
     Words words = new Words(line);
@@ -68,7 +68,7 @@ public final class OutcomeText {
       }
       case "no" -> new Outcome.No(reason(words));
       case "unknown" -> new Outcome.Unknown(line.substring("unknown".length()).strip());
-      default -> throw words.malformed("no outcome '" + verb + "'");
+      default -> throw words.malformed("unknown outcome '" + verb + "'");
     };
   }
 
@@ -210,14 +210,14 @@ public final class OutcomeText {
         return instance(type);
       }
     }
-    throw words.malformed("no reason '" + name + "'");
+    throw words.malformed("unknown reason '" + name + "'");
   }
 
   private static Reason instance(Class<?> type) {
     try {
       return (Reason) type.getDeclaredConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
-      throw new IllegalArgumentException("cannot make a " + type, e);
+      throw new IllegalArgumentException("cannot create a " + type, e);
     }
   }
 }

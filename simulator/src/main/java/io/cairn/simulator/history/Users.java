@@ -3,7 +3,7 @@ package io.cairn.simulator.history;
 
 /** The names of the users that clients act as while access control is on. */
 public final class Users {
-  /** May do everything. */
+  /** The user with all permissions. */
   public static final String ROOT = "root";
 
   /** Clients from this number on check the cluster and need all permissions. */

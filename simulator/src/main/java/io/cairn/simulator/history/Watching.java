@@ -6,7 +6,7 @@ import io.cairn.spi.store.KeyRange;
 import java.util.List;
 
 /**
- * The request of one watcher and its messages, until it ended.
+ * The request of one watcher and all messages that it received.
  *
  * @param client its client
  * @param member the member that served it
@@ -42,7 +42,7 @@ public record Watching(
     /** Everything up to the revision has been sent. */
     record Progress(long revision) implements Received {}
 
-    /** The watcher ended because history was compacted up to the revision. */
+    /** The watcher was cancelled because history was compacted up to the revision. */
     record Compacted(long compactRevision) implements Received {}
   }
 

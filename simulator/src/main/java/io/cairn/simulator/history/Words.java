@@ -56,7 +56,9 @@ final class Words {
     return false;
   }
 
-  /** Takes the next word if it is {@code name=...}, and gives what follows; null otherwise. */
+  /**
+   * Consumes the next word if it is {@code name=...} and returns its value; otherwise returns null.
+   */
   @Nullable String option(String name) {
     String word = words.peek();
     if (word != null && word.startsWith(name + "=")) {

@@ -18,7 +18,7 @@ import java.util.List;
  * Creates users and roles and turns access control on. From then on it grants and revokes roles and
  * permissions, changes passwords, and now and then turns access control off for a while.
  *
- * <p>It does not wait for answers: a request may be lost, and one that comes twice is refused.
+ * <p>It does not wait for responses: a request may be lost, and a duplicate is refused.
  */
 @OnLane("simulation")
 public final class Administrator {
@@ -42,10 +42,10 @@ public final class Administrator {
   private boolean stopped;
 
   /**
-   * An administrator that has not begun.
+   * Creates an administrator without starting it.
    *
-   * @param users how many clients act as users, from number 1 on
-   * @param runMillis how long the faults go on
+   * @param users how many clients act as users, numbered from 1
+   * @param runMillis the duration of the fault phase
    */
   public Administrator(SimulatedCluster cluster, Rng rng, int users, long runMillis) {
     this.cluster = cluster;
@@ -74,12 +74,12 @@ public final class Administrator {
     setup.add(new AuthRequest.UserAdd(user, Credentials.passwordOf(user), false));
   }
 
-  /** Begins. */
+  /** Starts making changes. */
   public void start() {
     act();
   }
 
-  /** Leaves everything as it is from now on. */
+  /** Stops making changes. */
   public void stop() {
     stopped = true;
   }
@@ -147,7 +147,7 @@ public final class Administrator {
     return new AuthRequest.RoleGrantPermission(role, new Permission(kind, range()));
   }
 
-  /** Few enough for revocations to hit what was granted. */
+  /** Draws from few enough ranges that revocations often match a grant. */
   private KeyRange range() {
     return switch (rng.below(10)) {
       case 0 -> KeyRange.ALL;

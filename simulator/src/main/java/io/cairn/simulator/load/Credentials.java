@@ -16,12 +16,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What identifies a client. Half of the users have a certificate; the others log in for a token and
- * use it at every member, until one refuses it.
+ * The credentials of a client. Half of the users have a certificate. The others log in for a token,
+ * and use it at every member until one refuses it.
  */
 @OnLane("simulation")
 public final class Credentials {
-  /** Null for the process itself, which may do everything. */
+  /** Null for the process itself, which has all permissions. */
   private final @Nullable String user;
 
   private final boolean hasCertificate;
@@ -32,7 +32,7 @@ public final class Credentials {
     this.hasCertificate = hasCertificate;
   }
 
-  /** A client that may do everything, whatever access control says. */
+  /** Credentials that bypass access control. */
   public static Credentials ofProcess() {
     return new Credentials(null, false);
   }
@@ -54,7 +54,7 @@ public final class Credentials {
   /**
    * The caller of one request.
    *
-   * @param executor where the request goes on once the member knows the token
+   * @param executor continues the request once the member has verified the token
    */
   Caller caller(boolean requireLeader, Executor executor, AnswerRoom room) {
     return user == null
@@ -67,7 +67,7 @@ public final class Credentials {
             new EndlessCall(executor, room));
   }
 
-  /** The user that a caller made now acts as; empty if it is anonymous. */
+  /** The user that a new caller would act as; empty if it is anonymous. */
   String user() {
     return lackToken() ? "" : Objects.requireNonNullElse(user, Users.ROOT);
   }
@@ -80,7 +80,7 @@ public final class Credentials {
 
     @Override
     public void onEnd(Runnable action) {
-      // Never ends, so the action never runs.
+      // The call is never cancelled, so the action never runs.
     }
   }
 
@@ -89,7 +89,7 @@ public final class Credentials {
     return user != null && !hasCertificate && token == null;
   }
 
-  /** Asks a member for a token. No token comes while access control is off. */
+  /** Asks a member for a token. There is none while access control is off. */
   void logIn(SimulatedCluster cluster, SimulatedMember member) {
     String name = Objects.requireNonNull(user);
     AuthRequest request = new AuthRequest.Authenticate(name, passwordOf(name));
@@ -108,7 +108,7 @@ public final class Credentials {
                 }));
   }
 
-  /** Forgets a token that a member does not know, or not any more. */
+  /** Discards the token if a member has refused it. */
   void note(Outcome outcome) {
     if (outcome instanceof Outcome.No(Reason.InvalidAuthToken _)) {
       token = null;

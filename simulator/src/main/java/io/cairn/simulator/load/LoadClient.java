@@ -20,12 +20,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A client with one call outstanding, which it never repeats. */
+/** A client that has one call in flight at a time and never retries. */
 @OnLane("simulation")
 public final class LoadClient {
   private static final long MILLI = 1_000_000;
 
-  /** Longer than any member lets a request wait. */
+  /** Longer than the request timeout of any member. */
   private static final long PATIENCE_NANOS = 12_000 * MILLI;
 
   private final SimulatedCluster cluster;
@@ -39,11 +39,11 @@ public final class LoadClient {
   private boolean stopped;
   private long pending;
 
-  // Both end with the call.
+  // Both timers are cancelled when the call completes.
   private EventQueue.@Nullable Event patience;
   private EventQueue.@Nullable Event connection;
 
-  /** A client that has not begun. */
+  /** Creates a client without starting it. */
   public LoadClient(
       SimulatedCluster cluster,
       Recorder recorder,
@@ -62,7 +62,7 @@ public final class LoadClient {
         new RandomCalls(rng.split("calls"), mix, number, cluster.knobs().longestValueBytes());
   }
 
-  /** Begins to call. */
+  /** Starts making calls. */
   public void start() {
     think();
   }
@@ -72,7 +72,7 @@ public final class LoadClient {
     stopped = true;
   }
 
-  /** Whether a call is under way. */
+  /** Whether a call is in flight. */
   public boolean isWaiting() {
     return pending != 0;
   }
@@ -107,7 +107,7 @@ public final class LoadClient {
     }
   }
 
-  /** Makes a call, whatever the dice say. */
+  /** Makes the given call instead of a random one. */
   public void call(SimulatedMember member, Call call) {
     long operation = recorder.called(number, member.id(), call, queue.now());
     pending = operation;
@@ -134,7 +134,7 @@ public final class LoadClient {
     watchConnection(operation, life);
   }
 
-  /** A client notices that its member's process has gone. */
+  /** Fails the call when the client notices that its member's process has died. */
   private void watchConnection(long operation, MemberLife life) {
     connection =
         queue.after(
@@ -159,7 +159,7 @@ public final class LoadClient {
         cluster.kernelDecisions().answers(member, call, calledAt, response);
       }
       Outcome outcome = outcome(response, failure);
-      // The answer travels; it may still be lost with the member.
+      // The response is in flight, and is lost if the member dies meanwhile.
       queue.after(
           100_000 + rng.below(300_000),
           "answer",
@@ -196,7 +196,7 @@ public final class LoadClient {
     cluster.found(
         new InvariantFailure(
             "refusals",
-            "a call failed in a way that clients do not know",
+            "a call failed with an error that clients cannot interpret",
             cause == null ? new IllegalStateException("no answer at all") : cause));
     return new Outcome.Unknown(String.valueOf(cause));
   }

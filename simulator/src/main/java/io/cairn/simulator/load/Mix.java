@@ -36,7 +36,7 @@ public record Mix(Set<Kind> kinds, int keys, int thinkMicros, int leaseSeconds) 
 
   /** Keeps the kinds in the order of their declaration. */
   public Mix {
-    // Never Set.copyOf: its order differs from run to run.
+    // Set.copyOf is unsuitable, because its order differs from run to run.
     kinds =
         Collections.unmodifiableSet(
             kinds.isEmpty() ? EnumSet.noneOf(Kind.class) : EnumSet.copyOf(kinds));
@@ -53,12 +53,12 @@ public record Mix(Set<Kind> kinds, int keys, int thinkMicros, int leaseSeconds) 
     return new Mix(kinds, 3 + rng.below(10), 2_000 << rng.below(5), LEASE_SECONDS);
   }
 
-  /** The same with so many times longer waits. */
+  /** Returns this mix with pauses that are {@code times} times as long. */
   public Mix slower(int times) {
     return new Mix(kinds, keys, thinkMicros * times, leaseSeconds);
   }
 
-  /** The same with other kinds of calls. */
+  /** Returns this mix with other kinds of calls. */
   public Mix withKinds(Set<Kind> others) {
     return new Mix(others, keys, thinkMicros, leaseSeconds);
   }

@@ -18,10 +18,10 @@ import io.cairn.spi.store.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws calls. Every field varies by itself; every value that is written is written once only. */
+/** Generates random calls. Fields vary independently, and no value is written twice. */
 @OnLane("simulation")
 public final class RandomCalls {
-  /** Wide ranges are over keys of their own, so that they do not tie all others together. */
+  /** Wide ranges use separate keys, so that they do not join all other keys into one component. */
   private static final int WIDE_KEYS = 200;
 
   private static final int LEASES = 6;
@@ -35,10 +35,10 @@ public final class RandomCalls {
   /** A client that pauses this long between its calls treats all leases alike. */
   private static final int QUIET_MICROS = 250_000;
 
-  /** Some sectors of a disk, so that writes can be torn. */
+  /** A value of this length spans several disk sectors, so that writes can be torn. */
   private static final int LONG_VALUE = 1500;
 
-  /** How rare values are of the greatest length that requests allow, where that is long. */
+  /** One in this many values has the maximum length, in runs that use long values. */
   private static final int VALUES_PER_LONGEST = 300;
 
   private static final List<Compare.Target> TARGETS =
@@ -208,7 +208,7 @@ public final class RandomCalls {
     return new Compare(result, target, range, new Compare.Operand.Numeric(target, number));
   }
 
-  /** At most one operation writes any key, as the store demands. */
+  /** Draws operations that write each key at most once, as the store requires. */
   private List<Operation> operations(long newestRevision, int depth) {
     List<Operation> operations = new ArrayList<>();
     List<Bytes> written = new ArrayList<>();

@@ -20,27 +20,27 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes down what clients call and hear. */
+/** Records the calls of clients and their responses. */
 @OnLane("simulation")
 public final class Recorder {
-  /** Those that are called, in the order of their numbers, which are their places from 1 on. */
+  /** The operations in call order. An operation's number is its position, counted from 1. */
   private final List<Operation> operations = new ArrayList<>();
 
   private final List<Watching> watchings = new ArrayList<>();
   private final List<Conversation> conversations = new ArrayList<>();
-  private final Map<EventId, Watching.Event> events = new HashMap<>(); // Only looked up.
+  private final Map<EventId, Watching.Event> events = new HashMap<>(); // never iterated
 
-  /** Messages that clients got lately: many get the same at about the same time. */
+  /** A cache of recent messages. Many clients receive the same message at about the same time. */
   private final @Nullable Object[] messages = new Object[1 << 14];
 
   private final List<LeasePromise> promises = new ArrayList<>();
   private final Map<String, Long> outcomes = new TreeMap<>();
   private long newestRevision = 1;
 
-  /** What few different events have in common: long values would take long to hash. */
+  /** A cheap, nearly unique key of an event. Hashing long values would be slow. */
   private record EventId(long revision, Bytes key, boolean hasPrevious) {}
 
-  /** A call is made; returns its number. Its outcome is unknown until {@link #returned}. */
+  /** Records a call and returns its number. Its outcome is unknown until {@link #returned}. */
   public long called(int client, long member, Call call, long nowNanos) {
     long number = operations.size() + 1L;
     operations.add(
@@ -55,7 +55,7 @@ public final class Recorder {
     return number;
   }
 
-  /** The outcome of a call is known, or is known to remain unknown. */
+  /** Records the outcome of a call, which may be that it stays unknown. */
   public void returned(long number, Outcome outcome, long nowNanos) {
     Operation called = operation(number);
     boolean known = !(outcome instanceof Outcome.Unknown);
@@ -93,7 +93,7 @@ public final class Recorder {
     }
   }
 
-  /** A revision has been seen somewhere. */
+  /** Records a revision that a client has seen. */
   public void sawRevision(long revision) {
     newestRevision = Math.max(newestRevision, revision);
   }
@@ -103,7 +103,7 @@ public final class Recorder {
     return newestRevision;
   }
 
-  /** An event of a watcher: many get the same one, which is kept once. */
+  /** Returns a shared instance of an event, because many watchers receive the same one. */
   Watching.Event event(boolean deletion, Bytes keyValue, Bytes previous) {
     Watching.Event event = new Watching.Event(deletion, keyValue, previous);
     KeyValue kv = KeyValueFormat.decode(keyValue);
@@ -117,7 +117,9 @@ public final class Recorder {
     return kept;
   }
 
-  /** The same message as another client got lately, if there is one, so that it is kept once. */
+  /**
+   * Returns a shared instance of a message if another client has recently received an equal one.
+   */
   Watching.Received.Events once(Watching.Received.Events message) {
     int place = placeOf(message.headerRevision() * 31 + message.events().size());
     if (messages[place] instanceof Watching.Received.Events known && isSame(known, message)) {
@@ -127,7 +129,7 @@ public final class Recorder {
     return message;
   }
 
-  /** As above for an element of a conversation. */
+  /** Returns a shared instance of an element of a conversation. */
   Conversation.Said once(Conversation.Said message) {
     int place =
         placeOf(message.revision() * 31 + message.watcher() * 7 + message.kind().name().hashCode());
@@ -142,7 +144,7 @@ public final class Recorder {
     return (int) ((hash * 0x9e3779b97f4a7c15L) >>> 50);
   }
 
-  @SuppressWarnings("ReferenceEquality") // Equal events are the same, see event().
+  @SuppressWarnings("ReferenceEquality") // Equal events are the same instance; see event().
   private static boolean isSame(Watching.Received.Events one, Watching.Received.Events other) {
     if (one.headerRevision() != other.headerRevision()
         || one.fragment() != other.fragment()
@@ -157,19 +159,19 @@ public final class Recorder {
     return true;
   }
 
-  /** A stream of watchers has ended. */
+  /** Records a watch stream that has closed. */
   void said(Conversation conversation) {
     if (!conversation.messages().isEmpty()) {
       conversations.add(conversation);
     }
   }
 
-  /** What streams of watchers have said, as far as they have ended. */
+  /** The messages of all closed watch streams. */
   public List<Conversation> conversations() {
     return conversations;
   }
 
-  /** A watcher has ended. */
+  /** Records a watcher that has finished. */
   public void watched(Watching watching) {
     watchings.add(watching);
   }
@@ -179,7 +181,7 @@ public final class Recorder {
     return operations.get((int) number - 1);
   }
 
-  /** How many operations there were. */
+  /** The number of operations. */
   public int operationCount() {
     return operations.size();
   }
@@ -189,17 +191,17 @@ public final class Recorder {
     return List.copyOf(operations);
   }
 
-  /** All watchers that have ended. */
+  /** All finished watchers. */
   public List<Watching> watchings() {
     return watchings;
   }
 
-  /** What was promised about leases. */
+  /** The responses to grants and keep-alives. */
   public List<LeasePromise> promises() {
     return promises;
   }
 
-  /** How many operations of each kind came out how. */
+  /** The number of operations by kind and outcome. */
   public Map<String, Long> outcomes() {
     return outcomes;
   }

@@ -6,7 +6,9 @@ import io.cairn.spi.store.AnswerRoom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Memory for a response that other calls hold until this call has waited for it. */
+/**
+ * Simulates scarce memory: the reservation for a response succeeds only after the call has waited.
+ */
 @OnLane("simulation")
 final class ScarceRoom implements AnswerRoom {
   private boolean hasWaited;

@@ -24,10 +24,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch call between a client and a member, served as the gRPC transport serves one: messages are
- * pulled from the store while what waits for the client is below a bound, so a client that does not
- * read stops the stream; and no further request is read before the store has run dry. Events that a
- * slow client has not read yet may be dropped, and are then read from the store again.
+ * A watch call between a client and a member, served as by the gRPC transport. Messages are pulled
+ * from the store while the client's backlog is below a limit, so a client that does not read stops
+ * the stream. The next request is read only when the store has no more messages. Events that a slow
+ * client has not read may be dropped, and are then read from the store again.
  */
 @OnLane("simulation")
 final class WatchConnection {
@@ -36,7 +36,7 @@ final class WatchConnection {
   /** The size of a response that has more than one revision. */
   private static final int BATCH_BYTES = 1 << 20;
 
-  /** How many long values one revision may have, former ones included. */
+  /** The maximum number of long values in one revision, including previous values. */
   private static final long LONG_VALUES_MAX = 16;
 
   private final SimulatedCluster cluster;
@@ -48,10 +48,10 @@ final class WatchConnection {
   private final Runnable client;
   private final WatchPermissions permissions;
 
-  /** On their way from the client, or not read by the member yet. */
+  /** Requests that are in flight, or that the member has not read yet. */
   private final Deque<Consumer<WatchStream>> requests = new ArrayDeque<>();
 
-  /** On their way to the client, or not read by it yet. */
+  /** Messages that are in flight, or that the client has not read yet. */
   private final Deque<WatchMessage> messages = new ArrayDeque<>();
 
   private long waitingBytes;
@@ -62,17 +62,17 @@ final class WatchConnection {
 
   private boolean readingAgain;
 
-  // The member's end.
+  // The member's end of the stream.
   private @Nullable WatchStream stream;
   private boolean queued;
   private int requestsWanted = 1;
   private int requestsTaken;
 
   /**
-   * A call to a member that is up.
+   * Opens a call to a running member.
    *
-   * @param readyBytes from how many bytes on that the client has not read nothing more is sent
-   * @param client run when there may be something to read, or the connection is over
+   * @param readyBytes the backlog at which the member stops sending
+   * @param client runs when there may be something to read, or when the connection closes
    */
   WatchConnection(
       SimulatedCluster cluster,
@@ -108,7 +108,7 @@ final class WatchConnection {
         .formatted(member, messages.size(), requests.size(), requestsWanted, over ? ", over" : "");
   }
 
-  // The client's end.
+  // Sends a request to create a watcher.
 
   void create(WatchRequest request) {
     send(open -> {
@@ -142,12 +142,12 @@ final class WatchConnection {
     return message;
   }
 
-  /** Whether nothing will come any more. */
+  /** Whether the stream is closed and all its messages have been read. */
   boolean isOver() {
     return over && messages.isEmpty();
   }
 
-  /** The client goes away. */
+  /** Closes the client's end of the stream. */
   void close() {
     over = true;
     messages.clear();
@@ -158,7 +158,7 @@ final class WatchConnection {
     queue.after(20_000 + rng.below(100_000), what, arrival);
   }
 
-  // The member's end.
+  // Opens the member's end of the stream.
 
   private void open(Caller caller) {
     if (over || !member.isUp()) {
@@ -233,7 +233,9 @@ final class WatchConnection {
     }
   }
 
-  /** However many clients do not read, the member keeps few events for them. */
+  /**
+   * Checks that the member holds few events for clients that do not read, however many there are.
+   */
   private void checkMemory() {
     Knobs knobs = cluster.knobs();
     long most = knobs.recentBytes() + BATCH_BYTES + LONG_VALUES_MAX * knobs.longestValueBytes();
@@ -251,7 +253,10 @@ final class WatchConnection {
     }
   }
 
-  /** Goes on if they are as long as before: the client may have the beginning of the message. */
+  /**
+   * Continues if the events have the same length as before. The client may already have the
+   * beginning of the message.
+   */
   private void takeAgain(WatchMessage.Events events, @Nullable List<Bytes> runs) {
     if (over) {
       return;

@@ -36,13 +36,13 @@ final class WatchPermissions {
     this.user = user;
   }
 
-  /** The member receives a request to create a watcher. */
+  /** Records that the member has received a request to create a watcher. */
   void requested(WatchRequest request) {
     requested.add(
         new Watcher(new KeyRange(request.key(), request.rangeEnd()), member.lastApplied()));
   }
 
-  /** The member produces a message. */
+  /** Checks a message that the member has produced. */
   void sends(WatchMessage message) {
     switch (message) {
       case WatchMessage.Created _ -> watchers.put(message.watchId(), requested.remove());

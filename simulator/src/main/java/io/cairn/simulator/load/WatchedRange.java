@@ -30,7 +30,7 @@ final class WatchedRange {
   private long createdRevision = -1;
   private List<Received> messages = new ArrayList<>();
 
-  /** Draws one; {@code narrow} for a single key. */
+  /** Draws a random range; a single key if {@code narrow}. */
   WatchedRange(Rng rng, boolean narrow) {
     this.range =
         switch (narrow ? 1 : rng.below(5)) {
@@ -83,7 +83,7 @@ final class WatchedRange {
     }
   }
 
-  /** Takes events; returns the last revision among them. */
+  /** Records events and returns the last revision among them. */
   long takeEvents(WatchMessage.Events message, Recorder recorder) {
     List<Watching.Event> events = new ArrayList<>();
     for (Bytes run : message.runs()) {
@@ -104,7 +104,7 @@ final class WatchedRange {
   }
 
   void progress(long revision) {
-    // Of notifications that follow each other the last one says everything, and there are many.
+    // Of consecutive notifications only the last matters, and there are many.
     if (!messages.isEmpty()
         && messages.getLast() instanceof Received.Progress(long before)
         && before <= revision) {

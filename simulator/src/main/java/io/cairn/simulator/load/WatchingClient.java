@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchingClient {
   private static final long MILLI = 1_000_000;
 
-  /** The average number of a client's actions beside reading during a run. */
+  /** The average number of a client's actions in a run, other than reading. */
   private static final int ACTS_PER_RUN = 12;
 
   private static final int WATCHERS_MAX = 4;
@@ -49,13 +49,13 @@ public final class WatchingClient {
 
   /** How a client reads its messages. */
   public enum Pace {
-    /** At once. */
+    /** Reads at once. */
     PROMPT,
-    /** A long pause after each message. */
+    /** Pauses for a long time after each message. */
     SLOW,
-    /** At once, but with occasional long interruptions. */
+    /** Reads at once, with occasional long interruptions. */
     STOPPING,
-    /** Never, until all faults have ended. */
+    /** Reads nothing until all faults have stopped. */
     IDLE
   }
 
@@ -87,18 +87,20 @@ public final class WatchingClient {
   private final Deque<WatchedRange> asked = new ArrayDeque<>();
   private final Map<Long, WatchedRange> watchers = new TreeMap<>();
 
-  /** Ids of watchers that compaction has ended, which stay in use until they are cancelled. */
+  /**
+   * IDs of watchers that compaction has cancelled. They stay in use until the client cancels them.
+   */
   private final Set<Long> lapsed = new TreeSet<>();
 
   private List<Said> conversation = new ArrayList<>();
 
   /**
-   * Where the conversation has the last progress notification to each watcher, if nothing but such
-   * notifications has followed. The next one takes its place: there are many, and it says more.
+   * The position of each watcher's last progress notification in the conversation, if only
+   * notifications have followed it. The next notification replaces it, to save memory.
    */
   private final Map<Long, Integer> notices = new TreeMap<>();
 
-  /** A client that has not begun. */
+  /** Creates a client without starting it. */
   public WatchingClient(
       SimulatedCluster cluster,
       Recorder recorder,
@@ -119,7 +121,7 @@ public final class WatchingClient {
     }
   }
 
-  /** Begins to watch. */
+  /** Starts watching. */
   public void start() {
     cluster.reached().count("clients that read: " + habits.pace());
     cluster.reached().add("watchers of clients that read: " + habits.pace(), wanted.size());
@@ -170,7 +172,7 @@ public final class WatchingClient {
     send(WatchStream::requestProgress);
   }
 
-  /** Ends the client and records its watchers. */
+  /** Stops the client and records its watchers. */
   public void stop() {
     stopped = true;
     hangUp();
@@ -182,7 +184,7 @@ public final class WatchingClient {
         .formatted(number, habits.pace(), watchers.keySet(), connection);
   }
 
-  // Its actions beside reading.
+  // Schedules the client's next action other than reading.
 
   private void actLater() {
     long mean = Math.max(1, habits.runMillis() / ACTS_PER_RUN);
@@ -234,7 +236,8 @@ public final class WatchingClient {
     WatchConnection open = connection;
     if (open != null) {
       if (rng.below(8) == 0 && open.member().isUp()) {
-        // A client that wants all events that still exist, or many where a run has very many.
+        // Start from the oldest revision that still exists, or from a later one if the history is
+        // very long.
         State state = open.member().kernel().published().state();
         range.restartFrom(
             Math.max(Math.max(1, state.compactRevision()), state.revision() - RESTART_MAX));
@@ -249,7 +252,7 @@ public final class WatchingClient {
     send(stream -> stream.cancel(id));
   }
 
-  // Streams.
+  // Schedules the opening of the next stream.
 
   private void later() {
     if (!stopped) {
@@ -297,7 +300,7 @@ public final class WatchingClient {
     newestNotice = 0;
   }
 
-  // Reading.
+  // Called when there may be a message to read.
 
   private void awake() {
     WatchConnection open = connection;
@@ -375,10 +378,10 @@ public final class WatchingClient {
         WatchedRange range = watchers.get(id);
         if (id == WatchMessage.NO_ID) {
           newestNotice = Math.max(newestNotice, revision);
-          cluster.reached().count("notices of progress to a stream");
+          cluster.reached().count("progress notifications to a stream");
           watchers.values().forEach(one -> one.progress(revision));
         } else if (range != null) {
-          cluster.reached().count("notices of progress to a watcher");
+          cluster.reached().count("progress notifications to a watcher");
           range.progress(revision);
         }
       }

@@ -9,9 +9,9 @@ import io.cairn.spi.environment.OnLane;
 @FunctionalInterface
 public interface ConsensusPart {
   /**
-   * Creates the members of a cluster, for each run anew, with the content of its disk. An engine
-   * may use {@code knobs} to make situations frequent that are rare with its usual sizes; the
-   * periods are in the options of each member as well.
+   * Returns the fixture that creates a member from its disk at each start. An engine may use {@code
+   * knobs} to provoke situations that are rare with its default sizes. The periods are also in each
+   * member's options.
    */
   ConsensusFixture of(Knobs knobs);
 }

@@ -5,10 +5,9 @@ import io.cairn.consensusraft.core.CoreObserver;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * An optional interface of a {@link io.cairn.spi.consensus.Consensus} around Cairn's Raft core,
- * which accepts an observer. With it the invariants I2, I3, I6 and I14, the obligations O1 to O3,
- * and members whose directories are wiped or rolled back are tested; without it, only what is
- * visible from outside.
+ * An optional interface for a {@link io.cairn.spi.consensus.Consensus} that wraps Cairn's Raft
+ * core. It lets the simulator check the invariants I2, I3, I6 and I14 and the obligations O1 to O3,
+ * and wipe or roll back directories. Without it, only externally visible behavior is checked.
  */
 @OnLane("simulation")
 public interface CoreInside {

@@ -11,19 +11,20 @@ import io.cairn.spi.environment.Rng;
  * @param segmentBytes the size of a log segment
  * @param entriesForOthers how many applied entries stay in the log for followers
  * @param appendBytes entries per append message
- * @param inflight unanswered appends per follower
+ * @param inflight unacknowledged appends per follower
  * @param windowBytes applied entries kept in memory for followers
  * @param flushOperations records per engine commit
  * @param flushBytes bytes per engine commit
  * @param flushMillis how long a change waits for the engine
- * @param unflushedBytes how much may wait for the engine
- * @param barrierBytes how many flushed bytes make a barrier worth its cost
- * @param progressMillis how often watchers hear that nothing has happened
- * @param requestMillis how long requests wait
+ * @param unflushedBytes the limit on changes that wait for the engine
+ * @param barrierBytes the flushed bytes that trigger a barrier
+ * @param progressMillis the interval of progress notifications
+ * @param requestMillis the request timeout
  * @param probePerMille how often an unlikely but legal choice is taken
- * @param fragmentBytes from which size on a response to a watcher is cut, if it allows that
- * @param recentBytes how much of the newest history stays in memory, and how much that was read for
- *     watchers that have not taken it yet
+ * @param fragmentBytes the size above which a watch response is fragmented, if the watcher allows
+ *     it
+ * @param recentBytes the size of the recent log, and the limit on history that was fetched for
+ *     watchers
  * @param longestValueBytes the length of a few of the values that clients write; 0 for short ones
  *     only
  */
@@ -50,7 +51,7 @@ public record Knobs(
   private static final int RECENT_BYTES = 1 << 16;
   private static final int SHORT_SEGMENT_BYTES = 8 << 10;
 
-  /** With sizes for watchers that nothing in a simulation reaches. */
+  /** Uses watch limits that no simulation reaches. */
   public Knobs(
       int heartbeatMillis,
       int electionMillis,
@@ -88,7 +89,7 @@ public record Knobs(
         0);
   }
 
-  /** The same with other sizes for watchers. */
+  /** Returns these knobs with other limits for watchers. */
   public Knobs withWatchSizes(int otherFragmentBytes, int otherRecentBytes) {
     return new Knobs(
         heartbeatMillis,
@@ -111,7 +112,7 @@ public record Knobs(
         longestValueBytes);
   }
 
-  /** The same with a few long values, and segments of the log into which they fit. */
+  /** Returns these knobs with a few long values, and with log segments that can hold them. */
   public Knobs withLongValues(int bytes, int segment) {
     return new Knobs(
         heartbeatMillis,
@@ -134,7 +135,9 @@ public record Knobs(
         bytes);
   }
 
-  /** The same with so little log that a member needs a snapshot after a short absence. */
+  /**
+   * Returns these knobs with a log so short that a member needs a snapshot after a brief absence.
+   */
   public Knobs withShortLog() {
     return new Knobs(
         heartbeatMillis,

@@ -9,7 +9,7 @@ import io.cairn.spi.environment.OnLane;
  */
 @OnLane("simulation")
 public interface KnownLog {
-  /** The folder of the log's files on the member's disk; always the same. */
+  /** The directory of the log's files on the member's disk; always the same. */
   String logDirectory();
 
   /**

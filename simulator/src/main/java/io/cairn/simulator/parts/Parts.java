@@ -18,24 +18,24 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
   public Parts {
     storages = List.copyOf(storages);
     if (storages.isEmpty()) {
-      throw new IllegalArgumentException("members need storage engines");
+      throw new IllegalArgumentException("at least one storage is required");
     }
   }
 
-  /** Cairn's Raft over engines that are as weak as their contract allows. */
+  /** Cairn's Raft over engines that give only the guarantees of their contract. */
   public static Parts ofCairn() {
     return new Parts(SimulatedRaft::fixture, List.of(Storage.model()));
   }
 
-  /** As above with another consensus, for any sizes of the cluster. */
+  /** Returns these parts with another consensus engine, which ignores the knobs. */
   public Parts withConsensus(ConsensusFixture fixture) {
     return new Parts(_ -> fixture, storages);
   }
 
   /**
-   * As above with the engines of one backend, or of several, which members use in turn.
+   * Returns these parts with real backends, which are assigned to members in turn.
    *
-   * @throws IllegalArgumentException if one does not keep data across a restart
+   * @throws IllegalArgumentException if a backend does not keep data across a restart
    */
   public Parts withStorage(StorageBackend... backends) {
     return new Parts(consensus, Arrays.stream(backends).map(Storage::of).toList());

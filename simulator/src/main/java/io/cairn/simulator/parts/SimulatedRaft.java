@@ -18,12 +18,15 @@ import java.util.concurrent.CompletionStage;
 /** Cairn's Raft with random sizes and the optional interfaces. */
 @ThreadSafe
 final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
-  /** How much of the log stays for followers, and as much for one that is sent a state. */
+  /**
+   * The number of log segments that are kept for followers, and again for one that receives a
+   * snapshot.
+   */
   private static final long SEGMENTS_FOR_OTHERS = 2;
 
   private static final long SEGMENTS_WHILE_SENDING = 8;
 
-  /** How much of the log a member keeps in memory until it is applied. */
+  /** The unapplied log that a member keeps in memory, as a number of append messages. */
   private static final long APPENDS_IN_MEMORY = 2;
 
   private final RaftConsensus raft;

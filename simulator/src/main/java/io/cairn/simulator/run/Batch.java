@@ -11,14 +11,14 @@ import java.util.TreeMap;
 @OnLane("owner")
 public final class Batch {
   /**
-   * What must come about in every batch of 500 seeds: a fault that never happens, or a path that is
-   * never taken, tests nothing.
+   * The situations that must occur in every batch of 500 seeds. A fault that never happens, or a
+   * path that is never taken, tests nothing.
    */
   public static final List<String> MUST_REACH =
       List.of(
-          "alarms ended",
+          "alarms cleared",
           "alarms raised",
-          "bits turned over",
+          "bits flipped",
           "call Compact ok",
           "call Delete ok",
           "call Grant ok",
@@ -70,8 +70,8 @@ public final class Batch {
           "messages lost",
           "messages overtaken",
           "messages repeated",
-          "notices of progress to a stream",
-          "notices of progress to a watcher",
+          "progress notifications to a stream",
+          "progress notifications to a watcher",
           "older copies that were refused",
           "power cuts",
           "power cuts during a sync",
@@ -98,11 +98,12 @@ public final class Batch {
           "writes torn");
 
   /**
-   * At most one of so many components may stay undecided, rounded up in favour of small batches.
+   * At most one in this many components may stay undecided. The limit is rounded up for small
+   * batches.
    */
   private static final long UNDECIDED_ONE_IN = 50;
 
-  /** After so many runs most of what is hot has been compiled. */
+  /** After this many runs, the JIT has compiled most of the hot code. */
   private static final int WARM_UP_RUNS = 60;
 
   private final Map<String, Long> reached = new TreeMap<>();
@@ -111,7 +112,7 @@ public final class Batch {
   private final Speed warm = new Speed();
   private final Speed warmOfThree = new Speed();
 
-  /** What so much virtual time cost. */
+  /** The CPU time spent on an amount of virtual time. */
   private static final class Speed {
     private long runs;
     private long events;
@@ -137,7 +138,7 @@ public final class Batch {
   /**
    * Adds a run.
    *
-   * @param cpuNanos what its thread has spent on it
+   * @param cpuNanos the CPU time of its thread
    */
   public void add(Outcome outcome, long cpuNanos) {
     all.add(outcome, cpuNanos);
@@ -153,41 +154,39 @@ public final class Batch {
     }
   }
 
-  /** Runs that broke a promise. */
+  /** The runs that violated an invariant. */
   public List<Outcome> failures() {
     return failures;
   }
 
-  /** How many runs there were. */
+  /** The number of runs. */
   public long runs() {
     return all.runs;
   }
 
-  /** What should have come about and has not. */
+  /** The required situations that did not occur. */
   public List<String> unreached() {
     return MUST_REACH.stream().filter(situation -> !reached.containsKey(situation)).toList();
   }
 
-  /**
-   * Whether the search of histories gave up more often than once in fifty components: then it says
-   * too little to be counted on.
-   */
+  /** Whether the search gave up on more than one in fifty components, which makes it unreliable. */
   public boolean leavesTooMuchUndecided() {
     long undecided = reached.getOrDefault("search undecided", 0L);
     long asked = undecided + reached.getOrDefault("search ok", 0L);
     return undecided > Math.ceilDiv(asked, UNDECIDED_ONE_IN);
   }
 
-  /** The batch in one line. */
+  /** A one-line summary of the batch. */
   public String summary() {
     return "%d seeds, %.2f simulated hours, %d events, %d failures"
         .formatted(all.runs, all.virtualNanos / 3.6e12, all.events, failures.size());
   }
 
   /**
-   * The figures of the batch, line by line.
+   * The statistics of the batch, line by line.
    *
-   * @param processNanos what the process has spent, compiling and collecting included
+   * @param processNanos the CPU time of the process, including JIT compilation and garbage
+   *     collection
    */
   public List<String> report(long processNanos) {
     List<String> lines = new ArrayList<>();

@@ -8,13 +8,13 @@ public sealed interface Fault {
   /** The leader at that time; for a restart, any member that is down. */
   long LEADER = 0;
 
-  /** A process ends at once; with {@code power} its disk loses data that was not synced. */
+  /** A process is killed. With {@code power}, its disk loses unsynced data. */
   record Crash(long member, boolean power) implements Fault {}
 
-  /** The power fails in the middle of something: so many operations of the disk from now. */
+  /** The power fails during a disk operation, after this many further operations. */
   record Within(long member, int operations) implements Fault {}
 
-  /** A process starts, if it does not run. */
+  /** A process starts, unless it is running. */
   record Restart(long member) implements Fault {}
 
   /** A process is paused; its clock continues. */
@@ -44,7 +44,7 @@ public sealed interface Fault {
    *
    * @param delayMicros the mean delay
    * @param lossPerMille how many of a thousand messages are lost
-   * @param wildPerMille how many of a thousand are repeated, and as many overtaken
+   * @param wildPerMille how many of a thousand are duplicated, and how many are reordered
    */
   record Wires(long delayMicros, int lossPerMille, int wildPerMille) implements Fault {}
 
@@ -81,7 +81,7 @@ public sealed interface Fault {
   /** Sets the free space of a disk; negative for unlimited. */
   record Room(long member, long bytes) implements Fault {}
 
-  /** The leader is asked to hand over. */
+  /** The leader is asked to transfer leadership. */
   record Transfer(long to) implements Fault {}
 
   /** A membership change. */
@@ -102,7 +102,7 @@ public sealed interface Fault {
   /** Defragments the engine of a member. */
   record Defragment(long member) implements Fault {}
 
-  /** Raises or clears an alarm for missing space. */
+  /** Raises or clears a NOSPACE alarm. */
   record Alarm(long member, boolean raise) implements Fault {}
 
   /** A fault and its moment, in milliseconds from the beginning. */
@@ -114,7 +114,7 @@ public sealed interface Fault {
     KILL,
     /** Power cuts. */
     POWER,
-    /** All processes at once. */
+    /** Crashes of all processes at once. */
     ALL_DOWN,
     /** Pauses and slow machines. */
     PAUSE,
@@ -122,7 +122,7 @@ public sealed interface Fault {
     CLOCK,
     /** Partitions. */
     PARTITION,
-    /** Loss, delay, repetition. */
+    /** Lost, delayed and duplicated messages. */
     WIRES,
     /** Connections that break. */
     BREAK,
@@ -140,7 +140,7 @@ public sealed interface Fault {
     ROT,
     /** Defragmentation. */
     DEFRAGMENT,
-    /** Alarms because of missing space. */
+    /** NOSPACE alarms. */
     ALARM
   }
 
@@ -165,7 +165,7 @@ public sealed interface Fault {
     };
   }
 
-  /** As a line of a schedule: the record's name and its fields. */
+  /** Formats the fault as a line of a schedule: its name and its fields. */
   default String text() {
     return switch (this) {
       case Crash f -> "crash " + f.member() + (f.power() ? " power" : " process");
@@ -228,7 +228,7 @@ public sealed interface Fault {
       case "defragment" -> new Defragment(at(words, 1));
       case "alarm" -> new Alarm(at(words, 1), words.get(2).equals("raise"));
       case "change" -> new Change(Change.What.valueOf(words.get(1)), at(words, 2));
-      default -> throw new IllegalArgumentException("no fault '" + line + "'");
+      default -> throw new IllegalArgumentException("unknown fault '" + line + "'");
     };
   }
 

@@ -12,9 +12,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Makes a plan that fails smaller: whole classes of faults first, then watchers, clients and kinds
- * of calls, then single faults by halves, then time. A step is kept if the run still breaks the
- * same promise.
+ * Shrinks a failing plan. It removes whole classes of faults first, then watchers, clients and
+ * kinds of calls, then single faults by bisection, and finally shortens the run. A step is kept if
+ * the run still violates the same invariant.
  */
 @OnLane("owner")
 public final class Minimizer {
@@ -31,10 +31,10 @@ public final class Minimizer {
   }
 
   /**
-   * Minimizes a plan whose run breaks {@code promise}.
+   * Minimizes a plan whose run violates {@code promise}.
    *
-   * @param run how a plan is run
-   * @param runsMax how many runs it may cost
+   * @param run runs a plan
+   * @param runsMax the maximum number of runs
    * @param progress receives each step that was kept
    */
   public static Plan minimize(
@@ -66,10 +66,10 @@ public final class Minimizer {
     }
     while (best.watchers() > 0
         && attempt(
-            best.withLoad(best.clients(), best.watchers() - 1, best.mix()), "a watcher less")) {}
+            best.withLoad(best.clients(), best.watchers() - 1, best.mix()), "one watcher fewer")) {}
     while (best.clients() > 1
         && attempt(
-            best.withLoad(best.clients() - 1, best.watchers(), best.mix()), "a client less")) {}
+            best.withLoad(best.clients() - 1, best.watchers(), best.mix()), "one client fewer")) {}
     if (!best.scale().equals(Scale.FULL)) {
       attempt(best.withScale(Scale.FULL), "full scale");
     }

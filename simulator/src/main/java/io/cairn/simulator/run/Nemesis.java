@@ -162,7 +162,7 @@ final class Nemesis {
       case Fault.Rot(long number, int perMille) -> {
         SimulatedMember member = find(number);
         if (member != null && mayBeDamaged(member) && member.rot(perMille)) {
-          coverageCounters.count("bits turned over");
+          coverageCounters.count("bits flipped");
         }
       }
       case Fault.Wipe(long number) -> {
@@ -215,7 +215,7 @@ final class Nemesis {
     }
   }
 
-  /** At most a minority of the voters may be damaged; one or two voters have none. */
+  /** At most a minority of the voters may be damaged, which excludes clusters of one or two. */
   private boolean mayBeDamaged(SimulatedMember member) {
     return !member.isUp()
         && cluster.invariants().configuration().voters().size() > 2
@@ -269,7 +269,7 @@ final class Nemesis {
         });
   }
 
-  /** Raises or clears, at a member, the alarm for missing space on {@code about}. */
+  /** Asks a member to raise or clear the NOSPACE alarm of member {@code about}. */
   private void alarm(SimulatedMember member, long about, boolean raise) {
     alarmed.add(about);
     Alarm.Action action = raise ? Alarm.Action.ACTIVATE : Alarm.Action.DEACTIVATE;
@@ -278,7 +278,7 @@ final class Nemesis {
         0,
         () ->
             note(
-                raise ? "alarms raised" : "alarms ended",
+                raise ? "alarms raised" : "alarms cleared",
                 service.alarm(Caller.LOCAL, action, new Alarm(about, Alarm.Kind.NOSPACE))));
   }
 

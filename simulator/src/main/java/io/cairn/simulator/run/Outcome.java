@@ -10,7 +10,7 @@ import java.util.Map;
  * The outcome of a run.
  *
  * @param plan the executed plan
- * @param hash of every event; equal for equal plans and builds
+ * @param hash a hash of all events; equal for equal plans and builds
  * @param events the number of events
  * @param virtualNanos the duration in virtual time
  * @param violations the violations, none if the run is correct

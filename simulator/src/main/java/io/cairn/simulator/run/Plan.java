@@ -12,21 +12,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is decided before a run. Two runs of one plan by one build are the same, event by
- * event; and a plan says the same when the code has moved on, though the dice within the run then
- * fall otherwise.
+ * Everything that is decided before a run. Two runs of one plan on one build are identical, event
+ * by event. A plan keeps its meaning when the code changes, although the random choices within the
+ * run then differ.
  *
- * @param seed what all else is drawn from
- * @param members how many members the cluster begins with
- * @param clients how many clients call
- * @param watchers how many clients watch, each with several watchers
- * @param idlePercent how many of a hundred of them read nothing before the faults are over
- * @param users whether clients act as users, whose roles and permissions change meanwhile
- * @param millis how long faults go on
- * @param knobs sizes and periods of members
- * @param scale how much the constants of the product are reduced
- * @param mix what clients do
- * @param faults what happens when, ascending
+ * @param seed the source of all other random choices
+ * @param members the initial number of members
+ * @param clients the number of clients that make calls
+ * @param watchers the number of clients that watch, each with several watchers
+ * @param idlePercent the percentage of those that read nothing until the faults stop
+ * @param users whether clients act as users, whose roles and permissions change during the run
+ * @param millis the duration of the fault phase
+ * @param knobs the sizes and periods of members
+ * @param scale how much the product's constants are reduced
+ * @param mix the workload of clients
+ * @param faults the faults, in order of time
  */
 public record Plan(
     long seed,
@@ -45,13 +45,13 @@ public record Plan(
     faults = List.copyOf(faults);
   }
 
-  /** The same with other faults. */
+  /** Returns this plan with other faults. */
   public Plan withFaults(List<Fault.Timed> others) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, users, millis, knobs, scale, mix, others);
   }
 
-  /** The same with another load. */
+  /** Returns this plan with another load. */
   public Plan withLoad(int otherClients, int otherWatchers, Mix otherMix) {
     return new Plan(
         seed,
@@ -67,30 +67,30 @@ public record Plan(
         faults);
   }
 
-  /** The same with access control on or off. */
+  /** Returns this plan with access control on or off. */
   public Plan withUsers(boolean others) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, others, millis, knobs, scale, mix, faults);
   }
 
-  /** The same at another scale. */
+  /** Returns this plan at another scale. */
   public Plan withScale(Scale other) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, users, millis, knobs, other, mix, faults);
   }
 
-  /** The same, shorter. */
+  /** Returns this plan with another duration. */
   public Plan withMillis(long others) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, users, others, knobs, scale, mix, faults);
   }
 
-  /** Whether nothing befalls the members but that leadership moves from one to another. */
+  /** Whether the only faults are leadership transfers. */
   static boolean leaveMembersHealthy(List<Fault.Timed> faults) {
     return faults.stream().allMatch(timed -> timed.fault() instanceof Fault.Transfer);
   }
 
-  /** As the lines of a schedule file. */
+  /** Formats the plan as the lines of a schedule file. */
   public List<String> format() {
     List<String> lines = new ArrayList<>();
     lines.add("schedule seed=" + seed);
@@ -134,7 +134,7 @@ public record Plan(
     return lines;
   }
 
-  /** What {@link #format} has written; lines that begin with {@code //} say nothing. */
+  /** Parses the result of {@link #format}. Lines that begin with {@code //} are comments. */
   public static Plan parse(List<String> lines) {
     Fields fields = new Fields();
     List<Fault.Timed> faults = new ArrayList<>();
@@ -159,7 +159,7 @@ public record Plan(
                     Long.parseLong(words.get(1)),
                     Fault.parse(String.join(" ", words.subList(2, words.size())))));
         case "", "//" -> {}
-        default -> throw new IllegalArgumentException("no line of a schedule: '" + line + "'");
+        default -> throw new IllegalArgumentException("invalid line in a schedule: '" + line + "'");
       }
     }
     if (knobs == null) {
@@ -192,7 +192,7 @@ public record Plan(
         new Knobs(
             all[0], all[1], all[2], all[3], all[4], all[5], all[6], all[7], all[8], all[9], all[10],
             all[11], all[12], all[13], all[14]);
-    // Older schedules say nothing of watchers.
+    // Older schedules have no knobs for watchers.
     if (all.length > 16) {
       knobs = knobs.withWatchSizes(all[15], all[16]);
     }
@@ -219,7 +219,7 @@ public record Plan(
     long number(String name) {
       Long value = values.get(name);
       if (value == null) {
-        throw new IllegalArgumentException("the schedule does not say '" + name + "'");
+        throw new IllegalArgumentException("the schedule has no field '" + name + "'");
       }
       return value;
     }

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the history of a run says, once it is over: whether it can be, and what came about. */
+/** Reviews the history of a finished run: checks it, and counts the situations in it. */
 @OnLane("owner")
 final class Review {
   /** How many steps the search may take per component. */
@@ -34,7 +34,7 @@ final class Review {
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
 
-  /** Only reads and renewals of leases are refused with it, which clients repeat. */
+  /** Only reads and keep-alives fail with this reason, and clients retry those. */
   private static final String LEADER_CHANGED = new Reason.LeaderChanged().toString();
 
   private final CoverageCounters reached;
@@ -44,9 +44,9 @@ final class Review {
   }
 
   /**
-   * Checks a history, and counts what it shows.
+   * Checks a history and counts the situations in it.
    *
-   * @param mustBeAnswered so many calls, the first ones, must not end without an answer
+   * @param mustBeAnswered the number of initial calls that must have a response
    */
   static List<Violation> run(History history, int mustBeAnswered, CoverageCounters reached) {
     boolean searched = history.operations().size() <= SEARCHED_OPERATIONS_MAX;
@@ -60,7 +60,7 @@ final class Review {
       reached.count("runs with healthy members");
       history.operations().stream()
           .filter(operation -> operation.number() <= mustBeAnswered && hasNoAnswer(operation))
-          .map(operation -> new Violation("L7", "nothing came of " + operation))
+          .map(operation -> new Violation("L7", "no response to " + operation))
           .forEach(violations::add);
     }
     new Review(reached).count(history);

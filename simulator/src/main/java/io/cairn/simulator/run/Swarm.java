@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Draws plans. Every class of faults is in a seed or not with probability one half; a fifth of the
- * seeds has one class only, a tenth none. Drawing more of one thing does not shift the others.
+ * Generates random plans. A seed includes each class of faults with probability one half. A fifth
+ * of the seeds have only one class, and a tenth have none. Each class uses a separate random
+ * stream.
  */
 @OnLane("owner")
 public final class Swarm {
@@ -25,7 +26,8 @@ public final class Swarm {
   /** Long enough for leases to be checkpointed, and for some of these to expire. */
   private static final long LEASES_MILLIS = 1_000_000;
 
-  // How much rarer calls and faults are in a long run, which is for what needs much time.
+  // The factor by which calls and faults are rarer in a long run, which tests slow processes such
+  // as lease expiry.
   private static final int LONG_THINKING = 64;
   private static final long MILLIS_PER_PEACE = 37_500;
 
@@ -42,7 +44,7 @@ public final class Swarm {
   private static final int LONGEST_VALUE = 1_000_000;
   private static final int SEGMENT_FOR_LONG_VALUES = 4 << 20;
 
-  /** How many of a hundred watching clients read nothing for as long as there are faults. */
+  /** The percentage of watching clients that read nothing during the fault phase. */
   private static final int IDLE_PERCENT = 12;
 
   private final Rng rng;
@@ -75,11 +77,11 @@ public final class Swarm {
   }
 
   /**
-   * The same plan with members that are absent in turn, so that they need snapshots, and with state
-   * that takes minutes to arise in production, such as the checkpoints of leases.
+   * Returns the plan with members that go down in turn, so that they need snapshots, and with state
+   * that takes minutes to arise in production, such as lease checkpoints.
    */
   private static Plan withSnapshots(Plan plan, Rng dice) {
-    // Clients hardly get to write under many classes of faults at once, so there is only one more.
+    // Add only one more class of faults, because clients can hardly write under many at once.
     List<Fault.Timed> faults = new ArrayList<>();
     Fault.Kind[] all = Fault.Kind.values();
     Fault.Kind kind = all[dice.below(all.length)];
@@ -107,8 +109,8 @@ public final class Swarm {
   }
 
   /**
-   * A long life of few calls, half of them about leases that outlive several leaders: each is
-   * paused again and again, and others may take its place.
+   * A long run with few calls, half of them on leases that outlive several leaders. Each leader is
+   * paused repeatedly, so that others may replace it.
    */
   public static Plan leases(long seed) {
     Plan drawn = shortPlan(seed, 3);
@@ -129,8 +131,8 @@ public final class Swarm {
   }
 
   /**
-   * Many clients that watch for long, each with several watchers, a quarter of which read nothing
-   * before the end. A few values have a megabyte.
+   * A long run with many watching clients, a quarter of which read nothing until the end. A few
+   * values are a megabyte long.
    */
   public static Plan watchers(long seed, int minutes, int clients) {
     Rng rng = new SplitMixRng(seed);
@@ -150,7 +152,7 @@ public final class Swarm {
         drawn.faults());
   }
 
-  /** A short plan of a seed for so many members. */
+  /** A short plan for a seed and a number of members. */
   public static Plan shortPlan(long seed, int members) {
     Rng rng = new SplitMixRng(seed);
     return plan(seed, rng, rng.split("shape"), members, SHORT_MILLIS);
@@ -192,7 +194,7 @@ public final class Swarm {
     if (which < 2) {
       kinds.add(all[rng.below(all.length)]);
     } else if (which == 9 && rng.split("handovers").below(2) == 0) {
-      kinds.add(Fault.Kind.TRANSFER); // Among healthy members, which must not be felt.
+      kinds.add(Fault.Kind.TRANSFER); // Clients must not notice a transfer among healthy members.
     } else if (which < 9) {
       for (Fault.Kind kind : all) {
         if (rng.below(2) == 0) {
@@ -201,7 +203,7 @@ public final class Swarm {
       }
     }
     for (Fault.Kind kind : kinds) {
-      // Each class with a stream of its own, so that leaving one out changes nothing in the others.
+      // Each class has a separate random stream, so that omitting one does not change the others.
       new Swarm(rng.split(kind.name()), members, millis).drawClass(kind, faults);
     }
     faults.sort(Comparator.comparingLong(Fault.Timed::atMillis));
@@ -225,7 +227,7 @@ public final class Swarm {
     return 1L + rng.below(members);
   }
 
-  /** A member, more often the leader than another: its faults do the most harm. */
+  /** Picks a member, with a bias towards the leader, whose faults do the most harm. */
   private long victim() {
     return rng.below(3) == 0 ? Fault.LEADER : anyone();
   }
@@ -307,7 +309,7 @@ public final class Swarm {
         add(at + 50 + rng.below(1500), new Fault.Alarm(member, false));
       }
       case ROT -> {
-        // Once per seed: what is damaged stays so, and only a minority may be.
+        // Do this once per seed: damage is permanent, and only a minority may be damaged.
         if (faults.isEmpty() && rng.split("roll back").below(3) == 0) {
           drawRollBack(at);
         } else if (faults.isEmpty()) {
@@ -323,8 +325,9 @@ public final class Swarm {
   }
 
   /**
-   * A copy, some starts that make it an old one, and some starts on it. In half of the plans
-   * another member is away meanwhile, so that few have seen the later state.
+   * Schedules a copy of a directory, restarts that outdate the copy, and restarts from the copy. In
+   * half of the plans another member is down meanwhile, so that few members have seen the later
+   * state.
    */
   private void drawRollBack(long at) {
     long member = anyone();

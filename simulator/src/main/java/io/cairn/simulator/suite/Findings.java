@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The information that helps to find out why a run has failed. */
+/** Writes the information needed to debug a failed run. */
 public final class Findings {
   private static final Path FOLDER = Path.of("target", "simulations");
   private static final int SHOWN = 5;
@@ -35,7 +35,7 @@ public final class Findings {
     Files.write(schedule, outcome.plan().format());
     Files.write(FOLDER.resolve(seed + ".trace"), outcome.trace());
     Files.write(FOLDER.resolve(seed + ".history"), HistoryText.format(outcome.history()));
-    lines.add("  see " + schedule + ", and .trace and .history beside it");
+    lines.add("  see " + schedule + ", and .trace and .history files in the same directory");
     return lines;
   }
 }

@@ -62,7 +62,9 @@ public abstract class SimulationConformance {
     }
   }
 
-  /** Parts that read a clock or wait for threads of their own cannot be repeated, nor debugged. */
+  /**
+   * A run cannot be repeated or debugged if its parts read a real clock or use their own threads.
+   */
   @Test
   @DisplayName("the same seed is the same run")
   final void theSameSeedIsTheSameRun() {

@@ -19,12 +19,12 @@ final class CairnSimTest {
 
   @Test
   void wrongArgumentsAreNamed() {
-    assertRefused("'replay' needs 1 arguments, and has 0", "replay");
-    assertRefused("'minimize' needs 2 arguments, and has 1", "minimize", "5");
-    assertRefused("argument 1 of 'soak' is a number, not 'long'", "soak", "long");
-    assertRefused("argument 1 of 'hash' is a number, not 'x'", "hash", "x");
-    assertRefused("'hash' needs 1 arguments, and has 0", "hash");
-    assertRefused("no command 'play'", "play");
+    assertRefused("'replay' needs 1 arguments, but got 0", "replay");
+    assertRefused("'minimize' needs 2 arguments, but got 1", "minimize", "5");
+    assertRefused("argument 1 of 'soak' must be a number, not 'long'", "soak", "long");
+    assertRefused("argument 1 of 'hash' must be a number, not 'x'", "hash", "x");
+    assertRefused("'hash' needs 1 arguments, but got 0", "hash");
+    assertRefused("unknown command 'play'", "play");
     assertRefused("usage: cairn-sim COMMAND");
   }
 
@@ -33,7 +33,7 @@ final class CairnSimTest {
     String file = Files.writeString(folder.resolve("notes.txt"), "at 5\n").toString();
 
     assertRefused("cannot read '" + file + "'", "replay", file);
-    assertRefused("no line of a history: 'at 5'", "check", file);
+    assertRefused("invalid line in a history: 'at 5'", "check", file);
   }
 
   private static void assertRefused(String why, String... arguments) {

@@ -55,7 +55,7 @@ final class ChosenPartsTest {
   void missingPartIsRefusedByName() {
     assertThatThrownBy(() -> ChosenParts.parse(List.of("ci", "--backend=toy")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("'--jar' is needed");
+        .hasMessageContaining("'--jar' is required");
     assertThatThrownBy(() -> ChosenParts.parse(List.of("ci", "--jar", "no-such.jar")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no-such.jar");

@@ -70,8 +70,8 @@ final class SimulationTest {
             "clients that read: SLOW",
             "clients that read: STOPPING",
             "clients that stopped reading",
-            "notices of progress to a stream",
-            "notices of progress to a watcher",
+            "progress notifications to a stream",
+            "progress notifications to a watcher",
             "watchers cancelled by clients");
   }
 

@@ -78,7 +78,7 @@ final class ProtocolLoginIT {
           .hasMessageContaining("authentication failed");
       assertThatThrownBy(() -> kit(tls.subList(0, 2)))
           .isInstanceOf(CannotRunException.class)
-          .hasMessageContaining("no member answers");
+          .hasMessageContaining("no member responds");
     }
   }
 

@@ -43,7 +43,7 @@ public final class EventQueue {
       this.task = task;
     }
 
-    /** Prevents it from happening. */
+    /** Cancels the event. */
     public void cancel() {
       if (task != null) {
         task = null;
@@ -52,13 +52,15 @@ public final class EventQueue {
     }
   }
 
-  // A binary heap of our own, because this is the hottest code of a simulation. The times are also
-  // stored beside the events, so that few of these have to be accessed.
+  // A hand-written binary heap, because this is the hottest code of a simulation. The times are
+  // also kept in a parallel array, so that few events have to be dereferenced.
   private Event[] heap = new Event[1024];
   private long[] moments = new long[1024];
   private int size;
 
-  /** How many of the heap were cancelled: most timers are, long before their time. */
+  /**
+   * The number of cancelled events in the heap. Most timers are cancelled long before they are due.
+   */
   private int cancelled;
 
   private long orders;
@@ -66,7 +68,7 @@ public final class EventQueue {
   private long elapsedNanos;
   private long count;
   private long hash = 0x9e3779b97f4a7c15L;
-  // A ring; formatted only on request.
+  // A ring buffer of the last events, formatted only on request.
   private final String[] tracedWhat = new String[TRACED];
   private final long[] tracedAtNanos = new long[TRACED];
   private int traced;
@@ -86,7 +88,7 @@ public final class EventQueue {
     return now() - ORIGIN_NANOS;
   }
 
-  /** The running event takes so much time. */
+  /** Adds to the time that the running event takes. */
   public void elapse(long nanos) {
     elapsedNanos += nanos;
   }
@@ -203,7 +205,7 @@ public final class EventQueue {
     hash = z ^ (z >>> 27);
   }
 
-  /** Equal for equal runs; different runs collide by chance only. */
+  /** A hash of all events so far. Equal runs have equal hashes. */
   public long hash() {
     return hash;
   }
@@ -231,7 +233,7 @@ public final class EventQueue {
     return first;
   }
 
-  /** Puts an event in its place, at or below an index whose own event may be overwritten. */
+  /** Sifts an event down from an index whose slot may be overwritten. */
   private void sink(int from, Event event) {
     int at = from;
     while (true) {

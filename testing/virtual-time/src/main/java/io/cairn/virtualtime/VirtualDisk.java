@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /**
  * Files in memory that know which content is durable. There are two kinds of power failures: {@link
  * #afterPowerCut} loses everything that was not synced, which users of the contract must expect;
- * {@link #powerCut} keeps any of the unsynced sectors and any prefix of the unsynced changes of
- * names. The end of a process alone loses nothing.
+ * {@link #powerCut} keeps any of the unsynced sectors and any prefix of the unsynced directory
+ * changes. A process exit alone loses nothing.
  */
 @ThreadSafe
 public final class VirtualDisk implements Disk {
@@ -63,17 +63,19 @@ public final class VirtualDisk implements Disk {
   private long syncs;
   private int openFiles;
 
-  /** Allows {@code operations} more writes, syncs and changes of names, then fails all. */
+  /**
+   * Allows {@code operations} more writes, syncs and directory changes, and fails all later ones.
+   */
   public synchronized void cutPowerAfter(long operations) {
     operationsLeft = operations;
   }
 
-  /** From now on syncs fail with an exception, or succeed again. */
+  /** Sets whether syncs fail with an exception. */
   public synchronized void failSyncs(boolean fail) {
     failing = fail;
   }
 
-  /** The next {@code count} files cannot be opened, as without free file descriptors. */
+  /** Fails the next {@code count} attempts to open a file, as if file descriptors had run out. */
   public synchronized void failOpens(int count) {
     opensToFail = count;
   }
@@ -93,7 +95,7 @@ public final class VirtualDisk implements Disk {
     return names.values().stream().anyMatch(content -> !content.dirty.isEmpty());
   }
 
-  /** The disk that a power cut at this moment leaves if it loses all that was not synced. */
+  /** Returns a copy of the disk as a power cut would leave it now, without any unsynced data. */
   public synchronized VirtualDisk afterPowerCut() {
     VirtualDisk left = new VirtualDisk();
     durableNames.forEach((path, content) -> left.replace(path, content.durable));
@@ -121,14 +123,14 @@ public final class VirtualDisk implements Disk {
     restart();
   }
 
-  /** The process has ended; the machine keeps running. */
+  /** Simulates an exit of the process without a power failure. */
   public synchronized void restart() {
     operationsLeft = Long.MAX_VALUE;
     failing = false;
     opensToFail = 0;
   }
 
-  /** A file as it is now. */
+  /** The current content of a file. */
   public synchronized byte[] content(String path) {
     Content content = names.get(path);
     if (content == null) {
@@ -176,7 +178,7 @@ public final class VirtualDisk implements Disk {
   public synchronized DiskFile open(String path) throws IOException {
     if (opensToFail > 0) {
       opensToFail--;
-      throw new IOException("too many open files, as the test demands");
+      throw new IOException("too many open files (injected by the test)");
     }
     return new OpenFile(find(path));
   }
@@ -260,7 +262,7 @@ public final class VirtualDisk implements Disk {
 
   private void requireSyncs() throws IOException {
     if (failing) {
-      throw new IOException("sync failed, as the test demands");
+      throw new IOException("sync failed (injected by the test)");
     }
   }
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * threads may submit tasks.
  *
  * <p>Without a seed, tasks run in the order in which they were submitted and take no time. With a
- * seed each task takes time, those of the log the most, because it waits for a disk, and lanes run
- * in any order relative to each other.
+ * seed, each task takes time (longest on the log lane, which waits for a disk), and lanes run in
+ * any order relative to each other.
  */
 @ThreadSafe
 public final class VirtualTime implements Scheduler, TimeSource {
@@ -82,7 +82,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return always.after(delayNanos, lane, task);
   }
 
-  /** Runs an action later, on no lane. */
+  /** Runs an action later, outside any lane. */
   public synchronized void after(long delayNanos, Runnable task) {
     queue.after(delayNanos, "event", () -> runTask(null, task));
   }
@@ -97,17 +97,20 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return queue.nextAt() <= queue.now() && queue.runNext();
   }
 
-  /** Lets time pass and runs what becomes due. */
+  /** Advances time and runs the tasks that become due. */
   public void passMillis(long millis) {
     passMicros(millis * 1000);
   }
 
-  /** Lets time pass and runs what becomes due. */
+  /** Advances time and runs the tasks that become due. */
   public synchronized void passMicros(long micros) {
     queue.runUntil(queue.now() + micros * 1000);
   }
 
-  /** Lets time pass until a condition holds, at most for a while; returns whether it holds. */
+  /**
+   * Advances time until a condition holds or {@code millisMax} have passed. Returns whether it
+   * holds.
+   */
   public boolean runUntil(BooleanSupplier condition, long millisMax) {
     long until = nanos() + millisMax * MILLI;
     while (!condition.getAsBoolean()) {
@@ -131,13 +134,13 @@ public final class VirtualTime implements Scheduler, TimeSource {
     try {
       task.run();
     } catch (MemberEnded _) {
-      // The process has ended itself, and runs nothing more.
+      // The process has exited and runs nothing more.
     } finally {
       running = null;
     }
   }
 
-  /** Whether the present call comes from a task of a lane. */
+  /** Whether the caller is a task of a lane. */
   public synchronized boolean isOnLane() {
     return running != null;
   }
@@ -147,7 +150,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return timers;
   }
 
-  /** How many tasks lanes were given. */
+  /** The number of tasks submitted to lanes. */
   public synchronized long tasks() {
     return tasks;
   }
@@ -157,7 +160,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return List.copyOf(lanes);
   }
 
-  /** Thrown where a process ends itself, after its {@link Life} was ended. */
+  /** Thrown where a process exits by itself, after its {@link Life} has ended. */
   public static final class MemberEnded extends Error {
     private static final long serialVersionUID = 1L;
   }
@@ -167,18 +170,18 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return new Life();
   }
 
-  /** One process: once it has ended, nothing of it runs. */
+  /** One process. None of its tasks run after it has ended. */
   public final class Life implements Scheduler {
     private volatile boolean over;
 
     private Life() {}
 
-    /** Ends it, whatever is under way. */
+    /** Kills the process. */
     public void end() {
       over = true;
     }
 
-    /** Whether it goes on. */
+    /** Whether the process is still running. */
     public boolean isAlive() {
       return !over;
     }
