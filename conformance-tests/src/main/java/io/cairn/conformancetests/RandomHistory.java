@@ -71,7 +71,7 @@ final class RandomHistory {
     } else if (die < 94) {
       engine
           .reclaim(); // Reclaim rarely, because an engine may wait briefly for the views that this
-                      // test keeps open.
+      // test keeps open.
     } else if (die < 96) {
       reopen();
     }

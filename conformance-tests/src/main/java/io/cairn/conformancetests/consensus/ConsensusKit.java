@@ -1,45 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.consensus;
 
-import io.cairn.conformancetests.report.CannotRunException;
-import io.cairn.conformancetests.report.FixtureJars;
-import io.cairn.conformancetests.report.KitCommand;
-import io.cairn.conformancetests.report.Options;
+import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
-import java.io.PrintStream;
-import java.util.List;
+import java.util.function.Consumer;
 
 /** Examines a consensus engine in a jar, with a fixture in the same jar. */
-public final class ConsensusKit implements KitCommand {
+public final class ConsensusKit extends FixtureKit<ConsensusFixture> {
   /** Called by the runner. */
-  public ConsensusKit() {}
-
-  @Override
-  public String name() {
-    return "consensus";
+  public ConsensusKit() {
+    super("consensus", "consensus engine", ConsensusFixture.class, Cluster::createMember);
   }
 
   @Override
-  public String summary() {
-    return "whether a consensus engine keeps the contract io.cairn.spi.consensus";
-  }
-
-  @Override
-  public List<String> optionLines() {
-    return FixtureJars.optionLines("engine");
-  }
-
-  @Override
-  public Report run(Options options, PrintStream progress) throws CannotRunException {
-    String name = options.require("--fixture");
-    String subject = "engine of '" + name + "'";
-    return FixtureJars.examine(
-        options,
-        ConsensusFixture.class,
-        Cluster::createMember,
-        fixture -> {
-          progress.println("examining the " + subject);
-          return new ConsensusExamination(subject, fixture).telling(progress::println).run();
-        });
+  protected Report examine(String title, ConsensusFixture fixture, Consumer<String> progress) {
+    return new ConsensusExamination(title, fixture).telling(progress).run();
   }
 }

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.report;
+
+import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A kit whose subject is created by a fixture, which the options {@code --jar} and {@code
+ * --fixture} name.
+ *
+ * @param <T> the interface of the fixture
+ */
+public abstract class FixtureKit<T> implements KitCommand {
+  private final String name;
+  private final String subject;
+  private final Class<T> type;
+  private final Consumer<T> create;
+
+  /**
+   * Describes a kit.
+   *
+   * @param name the command, which is also the contract's package in {@code io.cairn.spi}
+   * @param subject the kind of plugin, such as {@code TLS provider}
+   * @param create creates one subject before the tests, to report a broken fixture early
+   */
+  protected FixtureKit(String name, String subject, Class<T> type, Consumer<T> create) {
+    this.name = name;
+    this.subject = subject;
+    this.type = type;
+    this.create = create;
+  }
+
+  /** Runs the kit's suites. The report names the fixture's subject with {@code title}. */
+  protected abstract Report examine(String title, T fixture, Consumer<String> progress);
+
+  @Override
+  public final String name() {
+    return name;
+  }
+
+  @Override
+  public final String summary() {
+    return "whether the " + subject + " keeps the contract io.cairn.spi." + name;
+  }
+
+  @Override
+  public final List<String> optionLines() {
+    return FixtureJars.optionLines(subject);
+  }
+
+  @Override
+  public final Report run(Options options, PrintStream progress) throws CannotRunException {
+    String title = subject + " of '" + options.require("--fixture") + "'";
+    return FixtureJars.examine(
+        options,
+        type,
+        create,
+        fixture -> {
+          progress.println("examining the " + title);
+          return examine(title, fixture, progress::println);
+        });
+  }
+}
