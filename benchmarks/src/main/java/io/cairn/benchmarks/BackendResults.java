@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The samples of Cairn on several storage backends, and of etcd, row by row. In each round every
- * server was measured once, one after the other, so the samples of a round belong together.
+ * The samples of etcd and of Cairn on several storage backends, row by row. Each round measures
+ * every server once, back to back, so the samples of a round are comparable.
  */
 final class BackendResults {
   private final String reference;

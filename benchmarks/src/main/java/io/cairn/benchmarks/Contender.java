@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param name its name in the report
  * @param program the file to start
- * @param arguments flags beyond those that both servers get
+ * @param arguments flags in addition to those that both servers get
  */
 record Contender(String name, Path program, List<String> arguments) {
   /** The program that the shell would start for {@code name}. */
@@ -32,7 +32,7 @@ record Contender(String name, Path program, List<String> arguments) {
     return Optional.empty();
   }
 
-  /** The version that it reports. */
+  /** The version that the server reports. */
   String version() throws IOException, InterruptedException {
     Process process = new ProcessBuilder(program.toString(), "--version").start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** A server without data: how soon it answers, and how fast and how steadily while it is new. */
+/**
+ * Measures a server without data: its time to the first response, and its throughput and pauses
+ * while it warms up.
+ */
 final class FreshStartTrial implements Trial {
   private static final Set<Kind> LOADED =
       EnumSet.of(Kind.FIRST, Kind.SECOND, Kind.GETSECOND, Kind.STOP);
 
-  /** Few, because they are written before each measured start. */
+  /** The number is small, because the keys are written before each measured start. */
   private static final int GET_KEYS = 10_000;
 
   @Override
@@ -61,8 +64,8 @@ final class FreshStartTrial implements Trial {
         Workload gets = Workload.of(Operation.GET, row.inFlight(), GET_KEYS);
         yield Sample.requests(server.loadAll(gets, row.size() - 1, 1));
       }
-      // After the first second, in which a new server answers slowly anyway, and long enough for
-      // memory to be used for the first time and again.
+      // Skip the first second, in which a new server is slow anyway. Measure long enough for all
+      // memory to be touched once and then reused.
       default ->
           Sample.longestSilence(server.load(puts, 1, settings.warmSeconds() + settings.seconds()));
     };

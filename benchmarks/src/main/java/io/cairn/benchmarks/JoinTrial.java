@@ -52,7 +52,7 @@ final class JoinTrial implements Trial {
         double seconds = seconds(joined);
         System.err.printf(
             Locale.ROOT,
-            "%-6s %-18s p99 alone %.0f us, beside the join %.0f us (longest %.0f), %.1f s%n",
+            "%-6s %-18s p99 alone %.0f us, during the join %.0f us (longest %.0f), %.1f s%n",
             contender.name(),
             row.name(),
             alone.p99Micros(),

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.benchmarks;
 
+import static io.cairn.benchmarks.program.Program.atLeast;
+import static io.cairn.benchmarks.program.Program.within;
+
 import io.cairn.benchmarks.load.LoadGenerator;
 import io.cairn.benchmarks.load.LoadResult;
 import io.cairn.benchmarks.load.Workload;
 import io.cairn.benchmarks.load.Workload.Operation;
-import io.cairn.benchmarks.program.CommandLine;
-import io.cairn.benchmarks.program.CommandLine.Option;
-import io.cairn.benchmarks.program.Json;
+import io.cairn.benchmarks.program.Program;
 import io.cairn.benchmarks.program.UsageException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,81 +18,136 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** A program that loads any endpoint of etcd's API and prints what it measured. */
-public final class Load {
-  private static final List<Option> OPTIONS =
-      List.of(
-          new Option("endpoints", "HOST:PORT,...", "127.0.0.1:2379", "where the server listens"),
-          new Option(
-              "operation", "NAME", "put", "put get sget range page txn cas login jsonput jsonget"),
-          new Option("token", "TOKEN", "", "token of a user, if the server asks for one"),
-          new Option("connections", "N", "", "connections; 8, or one per JSON request in flight"),
-          new Option("in-flight", "N", "64", "requests under way at any time"),
-          new Option("seconds", "S", "5", "how long to measure"),
-          new Option("warm-up", "S", "1", "how long to ask before that"),
-          new Option("requests", "N", "0", "ask that often instead, without warm-up"),
-          new Option("keys", "N", "100000", "how many different keys"),
-          new Option("first-key", "N", "0", "the number of the first key"),
-          new Option("value-bytes", "N", "256", "size of a value"),
-          new Option("range-keys", "N", "100", "keys of a range, or limit of a page"),
-          new Option("sequential", "", "", "take keys one after another, not at random"),
-          new Option("watchers", "N", "0", "watchers of all keys that look on"),
-          new Option("watch-connections", "N", "4", "connections that they share"),
-          new Option("compacting", "", "", "keep the server compacting meanwhile"),
-          new Option("server-pids", "PID,...", "", "processes whose CPU and memory are measured"),
-          new Option("json", "FILE", "", "write all figures there, too"),
-          new Option("quiet", "", "", "no progress while it runs"),
-          new Option("help", "", "", "show this"));
+/** Puts load on any endpoint of etcd's API and prints the measurements. */
+@Command(
+    name = "compare load",
+    description = "Puts load on an endpoint of etcd's API.",
+    sortOptions = false,
+    abbreviateSynopsis = true)
+public final class Load implements Callable<Integer> {
   private static final int VALUE_BYTES_MAX = 100 << 20;
   private static final double COUNT_SECONDS_MAX = 3600;
 
-  private Load() {}
+  @Option(
+      names = "--endpoints",
+      paramLabel = "HOST:PORT,...",
+      split = Program.COMMA,
+      hideParamSyntax = true,
+      description = "The servers (127.0.0.1:2379).")
+  List<String> endpoints = List.of("127.0.0.1:2379");
 
-  /** Exit status: 1 when the run fails or a request was refused, 2 when the options are wrong. */
+  @Option(
+      names = "--operation",
+      paramLabel = "NAME",
+      description = "put, get, sget, range, page, txn, cas, login, jsonput or jsonget (put).")
+  String operation = "put";
+
+  @Option(names = "--token", paramLabel = "TOKEN", description = "The token of a user.")
+  String token = "";
+
+  @Option(
+      names = "--connections",
+      paramLabel = "N",
+      description = "Connections (8, or one per JSON request).")
+  @Nullable Integer connections;
+
+  @Option(names = "--in-flight", paramLabel = "N", description = "Requests in flight (64).")
+  int inFlight = 64;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      description = "The duration of the measurement (5).")
+  double seconds = 5;
+
+  @Option(names = "--warm-up", paramLabel = "S", description = "The duration of the warm-up (1).")
+  double warmSeconds = 1;
+
+  @Option(
+      names = "--requests",
+      paramLabel = "N",
+      description = "Send N requests instead, without warm-up.")
+  int requests;
+
+  @Option(names = "--keys", paramLabel = "N", description = "Distinct keys (100000).")
+  int keys = 100_000;
+
+  @Option(names = "--first-key", paramLabel = "N", description = "The number of the first key (0).")
+  int firstKey;
+
+  @Option(names = "--value-bytes", paramLabel = "N", description = "The size of a value (256).")
+  int valueBytes = 256;
+
+  @Option(names = "--range-keys", paramLabel = "N", description = "Keys per range or page (100).")
+  int rangeKeys = 100;
+
+  @Option(names = "--sequential", description = "Use the keys in order, not at random.")
+  boolean sequential;
+
+  @Option(names = "--watchers", paramLabel = "N", description = "Watchers of all keys (0).")
+  int watchers;
+
+  @Option(
+      names = "--watch-connections",
+      paramLabel = "N",
+      description = "Connections for them (4).")
+  int watchConnections = 4;
+
+  @Option(names = "--compacting", description = "Keep the server compacting.")
+  boolean compacting;
+
+  @Option(
+      names = "--server-pids",
+      paramLabel = "PID,...",
+      split = Program.COMMA,
+      hideParamSyntax = true,
+      description = "Processes whose CPU and memory are measured.")
+  List<String> serverPids = List.of();
+
+  @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures as JSON.")
+  @Nullable Path json;
+
+  @Option(names = "--quiet", description = "Print no progress.")
+  boolean quiet;
+
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  boolean help;
+
+  Load() {}
+
+  /** Exits with 1 if the run fails or a request is refused, and with 2 if an option is invalid. */
   public static void main(String[] arguments) {
-    int status;
-    try {
-      status = run(CommandLine.parse(OPTIONS, List.of(arguments)));
-    } catch (UsageException e) {
-      System.err.println(e.getMessage());
-      status = 2;
-    } catch (IOException e) {
-      System.err.println("the run has failed: " + e.getMessage());
-      status = 1;
-    }
-    System.exit(status);
+    System.exit(Program.of(new Load()).execute(arguments));
   }
 
-  private static int run(CommandLine line) throws UsageException, IOException {
-    if (line.isSet("help")) {
-      System.out.print("Loads an endpoint of etcd's API.\n\n" + CommandLine.usage(OPTIONS));
-      return 0;
-    }
-    List<InetSocketAddress> endpoints = endpoints(line.list("endpoints"));
-    Workload workload = workload(line);
-    int requests = line.integer("requests", 0, Integer.MAX_VALUE);
-    double warmSeconds = line.decimal("warm-up", 0);
-    double seconds = line.decimal("seconds", 0.1);
-    List<Long> pids = pids(line.list("server-pids"));
-    boolean quiet = line.isSet("quiet");
+  @Override
+  public Integer call() throws UsageException, IOException {
+    Workload workload = workload();
+    int count = within("--requests", requests, 0, Integer.MAX_VALUE);
+    double warmUp = atLeast("--warm-up", warmSeconds, 0);
+    double measured = atLeast("--seconds", seconds, 0.1);
     LoadResult result;
     try (LoadGenerator generator =
         new LoadGenerator(
-            endpoints,
+            endpoints(endpoints),
             workload,
-            line.text("token").isEmpty() ? null : line.text("token"),
-            pids,
+            token.isEmpty() ? null : token,
+            pids(serverPids),
             text -> {
               if (!quiet) {
                 System.err.println(text);
               }
             })) {
       result =
-          requests > 0
-              ? generator.runCount(requests, COUNT_SECONDS_MAX)
-              : generator.run(warmSeconds, seconds);
+          count > 0
+              ? generator.runCount(count, COUNT_SECONDS_MAX)
+              : generator.run(warmUp, measured);
     }
     System.out.printf(
         Locale.ROOT,
@@ -100,33 +156,29 @@ public final class Load {
         workload.inFlight(),
         workload.connections(),
         result.line());
-    if (!line.text("json").isEmpty()) {
-      Files.writeString(Path.of(line.text("json")), Json.write(result.figures()));
+    if (json != null) {
+      Program.writeJson(json, result.figures());
     }
     return result.failed() == 0 ? 0 : 1;
   }
 
-  private static Workload workload(CommandLine line) throws UsageException {
-    int inFlight = line.integer("in-flight", 1, 1_000_000);
-    int watchers = line.integer("watchers", 0, 1_000_000);
-    Operation operation = operation(line.text("operation"));
-    int connections =
-        line.text("connections").isEmpty()
-            ? operation.connections(inFlight)
-            : line.integer("connections", 1, 10_000);
+  Workload workload() throws UsageException {
+    Operation kind = operation(operation);
     try {
       return new Workload(
-          operation,
-          connections,
-          inFlight,
-          line.integer("first-key", 0, Workload.KEYS_MAX),
-          line.integer("keys", 1, Workload.KEYS_MAX),
-          line.integer("value-bytes", 0, VALUE_BYTES_MAX),
-          line.integer("range-keys", 1, Workload.KEYS_MAX),
-          line.isSet("sequential"),
-          watchers,
-          Math.min(watchers, line.integer("watch-connections", 1, 10_000)),
-          line.isSet("compacting"));
+          kind,
+          connections == null
+              ? kind.connections(inFlight)
+              : within("--connections", connections, 1, 10_000),
+          within("--in-flight", inFlight, 1, 1_000_000),
+          within("--first-key", firstKey, 0, Workload.KEYS_MAX),
+          within("--keys", keys, 1, Workload.KEYS_MAX),
+          within("--value-bytes", valueBytes, 0, VALUE_BYTES_MAX),
+          within("--range-keys", rangeKeys, 1, Workload.KEYS_MAX),
+          sequential,
+          within("--watchers", watchers, 0, 1_000_000),
+          Math.min(watchers, within("--watch-connections", watchConnections, 1, 10_000)),
+          compacting);
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }
@@ -139,7 +191,7 @@ public final class Load {
       }
     }
     throw new UsageException(
-        "no operation '%s'; there are %s"
+        "unknown operation '%s'; the operations are %s"
             .formatted(
                 name,
                 Arrays.stream(Operation.values())

@@ -11,7 +11,7 @@ import java.util.Locale;
 /** The machine on which the figures were measured. */
 record Machine(
     String processor, int cores, double memoryGibibytes, String system, String disk, String java) {
-  /** This one, with the disk that holds {@code folder}. */
+  /** Describes this machine and the disk that holds {@code folder}. */
   static Machine here(Path folder) throws IOException {
     double kibibytes =
         Double.parseDouble(field("/proc/meminfo", "MemTotal").replace("kB", "").strip());
@@ -25,13 +25,13 @@ record Machine(
         System.getProperty("java.vendor") + " " + System.getProperty("java.vm.version"));
   }
 
-  /** How many processes want to run, on average over 1, 5 and 15 minutes. */
+  /** The load averages over 1, 5 and 15 minutes. */
   static String load() throws IOException {
     List<String> parts = List.of(Files.readString(Path.of("/proc/loadavg")).split(" ", -1));
     return String.join(" ", parts.subList(0, 3));
   }
 
-  /** One line. */
+  /** A one-line description. */
   String line() {
     return String.format(
         Locale.ROOT,

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** A server with many keys: its size, its restart time, and its reads. */
+/** Measures a server with many keys: its size, its restart time and its reads. */
 final class ManyKeysTrial implements Trial {
   private static final Set<Kind> KINDS =
       EnumSet.of(Kind.MEMORY, Kind.DISK, Kind.RESTART, Kind.COLD, Kind.PAGE);
@@ -63,8 +63,8 @@ final class ManyKeysTrial implements Trial {
   }
 
   /**
-   * Ranges that adjoin each other, so that each value is read once and no cache of the server can
-   * have it. The code is warmed with the first tenth of the keys, which is then left out.
+   * Reads adjacent ranges, so that each value is read once and cannot be cached by the server. The
+   * first tenth of the keys warms up the code and is not measured.
    */
   private static Sample cold(ServerProcess server, Row row, Settings settings)
       throws IOException, InterruptedException {

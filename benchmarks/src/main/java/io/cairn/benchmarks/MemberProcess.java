@@ -35,9 +35,9 @@ final class MemberProcess {
   private final boolean slowSync;
   private final InetSocketAddress endpoint;
   private final String peerUrl;
-  private volatile @Nullable Process process; // Read by the guard, which runs when we are killed.
+  private volatile @Nullable Process process; // Also read by the shutdown hook.
 
-  /** One that is not started; {@code slowSync} makes every sync of a file 5 ms longer. */
+  /** Prepares a member without starting it. {@code slowSync} adds 5 ms to every sync of a file. */
   MemberProcess(Contender contender, String name, Path parent, boolean slowSync)
       throws IOException {
     this.contender = contender;
@@ -59,17 +59,17 @@ final class MemberProcess {
     return peerUrl;
   }
 
-  /** How it is named in a list of members. */
+  /** The member's entry in {@code --initial-cluster}. */
   String asInitial() {
     return name + "=" + peerUrl;
   }
 
-  /** Where its data is. */
+  /** The member's data directory. */
   Path data() {
     return folder.resolve("data");
   }
 
-  /** Starts it as one of {@code cluster}, and does not wait. */
+  /** Starts the process as a member of {@code cluster}, without waiting for it. */
   void launch(String cluster, boolean existing) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command(cluster, existing));
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
@@ -78,15 +78,15 @@ final class MemberProcess {
     process = builder.start();
   }
 
-  /** Fails if it has ended by itself. */
+  /** Fails if the process has exited. */
   void check() throws IOException {
     Process started = process;
     if (started != null && !started.isAlive()) {
-      throw failure("ended with status " + started.exitValue(), null);
+      throw failure("exited with status " + started.exitValue(), null);
     }
   }
 
-  /** Asks it to stop. */
+  /** Asks the process to stop. */
   void terminate() {
     Process running = process;
     if (running != null) {
@@ -94,7 +94,7 @@ final class MemberProcess {
     }
   }
 
-  /** Waits until it has stopped. */
+  /** Waits until the process has exited. */
   void awaitEnd() throws IOException, InterruptedException {
     Process running = process;
     if (running != null && !running.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
@@ -118,7 +118,7 @@ final class MemberProcess {
     return running == null ? List.of() : servers(running).stream().map(ProcessHandle::pid).toList();
   }
 
-  /** What went wrong, with the end of the log. */
+  /** Returns an exception whose message includes the end of the member's log. */
   IOException failure(@Nullable String what, @Nullable IOException cause) throws IOException {
     List<String> lines = Files.exists(log()) ? Files.readAllLines(log()) : List.of();
     List<String> tail = lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
@@ -141,7 +141,7 @@ final class MemberProcess {
     return command;
   }
 
-  /** The process itself, or what strace has started. */
+  /** The process itself, or the process that strace has started. */
   private List<ProcessHandle> servers(Process running) {
     return slowSync ? running.children().toList() : List.of(running.toHandle());
   }

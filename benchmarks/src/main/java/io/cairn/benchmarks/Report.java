@@ -18,7 +18,7 @@ record Report(Map<String, String> circumstances, List<String> remarks, Results r
       "\n| row | what | n | etcd | Cairn | ratio | p99 ratio | CPU us/request etcd / Cairn"
           + " | CPU ratio | generator |\n|---|---|--:|--:|--:|--:|--:|--:|--:|--:|\n";
 
-  /** Markdown: the circumstances as a list, the figures as a table. */
+  /** Formats the report as Markdown: the conditions as a list, the figures as a table. */
   String markdown() {
     StringBuilder text = new StringBuilder(heading());
     text.append(TABLE);
@@ -28,7 +28,7 @@ record Report(Map<String, String> circumstances, List<String> remarks, Results r
     return text.toString();
   }
 
-  /** The circumstances as a list. */
+  /** Formats the conditions as a list. */
   String heading() {
     StringBuilder text = new StringBuilder();
     circumstances.forEach(
@@ -56,7 +56,7 @@ record Report(Map<String, String> circumstances, List<String> remarks, Results r
         loaded ? Math.round(line.generatorShareMax() * 100) + " %" : "");
   }
 
-  /** Everything, to be written as JSON. */
+  /** The whole report, to be written as JSON. */
   Map<String, Object> json() {
     Map<String, Object> lines = new LinkedHashMap<>();
     for (Results.Line line : results.lines()) {
@@ -83,7 +83,7 @@ record Report(Map<String, String> circumstances, List<String> remarks, Results r
     return all;
   }
 
-  /** Three significant digits, whole above a thousand. */
+  /** Formats a number with three significant digits, or as an integer above 1000. */
   static String figure(double value) {
     if (!Double.isFinite(value)) {
       return "-";

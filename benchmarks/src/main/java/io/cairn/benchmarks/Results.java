@@ -18,9 +18,9 @@ final class Results {
   /**
    * A row of the table.
    *
-   * @param ratio the median of the ratios Cairn to etcd, of samples taken one after the other
-   * @param p99Ratio the same of the latency that 99 % do not exceed
-   * @param cpuRatio the same of the CPU per request
+   * @param ratio the median ratio of Cairn to etcd, over pairs of consecutive samples
+   * @param p99Ratio the median ratio of the p99 latencies
+   * @param cpuRatio the median ratio of the CPU time per request
    */
   record Line(
       Row row,
@@ -40,7 +40,7 @@ final class Results {
     (cairn ? pair.cairn() : pair.etcd()).add(sample);
   }
 
-  /** All rows that both have at least one sample of, in the order of the first samples. */
+  /** The rows for which both servers have a sample, in the order of their first samples. */
   List<Line> lines() {
     List<Line> lines = new ArrayList<>();
     pairs.forEach((row, pair) -> {
@@ -64,7 +64,7 @@ final class Results {
     return rows;
   }
 
-  /** The one in the middle, or between the two in the middle. */
+  /** The middle value, or the mean of the two middle values. */
   static double median(double... values) {
     double[] sorted = values.clone();
     Arrays.sort(sorted);

@@ -11,21 +11,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A row of the comparison, written {@code range1000:16}: what is measured, of which size, with how
- * many requests in flight.
+ * A row of the comparison, written as in {@code range1000:16}: the kind, the size and the number of
+ * requests in flight.
  *
- * @param size keys of a range or page, number of watchers or puts; 0 if the kind has none
- * @param inFlight 0 if the kind has none
+ * @param size the number of keys, watchers or puts; 0 if the kind has no size
+ * @param inFlight the number of requests in flight; 0 if the kind has no load
  */
 record Row(Kind kind, int size, int inFlight) {
-  /** Everything that the goals speak of. */
+  /** The default rows for a single member. */
   static final String USUAL =
       "start,first20000:64,second1:16,second2:16,getsecond1:16,getsecond2:16,stop:256,"
           + "put:1,put:64,put:256,put:1000,txn:256,cas:256,watch100:16,"
           + "compacting:64,get:64,sget:256,range100:64,range1000:16,memory,disk,restart,"
           + "cold1000:16,page500:16,slowdisk:64,slowdisk:256";
 
-  /** What a cluster is measured with. */
+  /** The default rows for a cluster. */
   static final String OF_CLUSTERS =
       "put:64,put:256,put:1000,allput:256,get:64,get:256,allget:64,allget:256,getsecond9:64";
 
@@ -37,7 +37,7 @@ record Row(Kind kind, int size, int inFlight) {
     FIRST(Unit.PER_SECOND, true, true, "first puts after start"),
     SECOND(Unit.PER_SECOND, true, true, "put, in that second after start"),
     GETSECOND(Unit.PER_SECOND, true, true, "get through all members, in that second after restart"),
-    STOP(Unit.MILLISECONDS, false, true, "longest time without an answer, put"),
+    STOP(Unit.MILLISECONDS, false, true, "longest time without a response, put"),
     PUT(Unit.PER_SECOND, false, true, "put"),
     ALLPUT(Unit.PER_SECOND, false, true, "put, through all members"),
     TXN(Unit.PER_SECOND, false, true, "txn with one put"),
@@ -59,7 +59,7 @@ record Row(Kind kind, int size, int inFlight) {
     SLOWDISK(Unit.PER_SECOND, false, true, "put, disk with 5 ms sync"),
     USERPUT(Unit.SHARE, false, true, "put with users / put without"),
     USERGET(Unit.SHARE, false, true, "get with users / get without"),
-    LOGINS(Unit.SHARE, true, true, "p99 of put while so many clients log in / alone"),
+    LOGINS(Unit.SHARE, true, true, "p99 of put while this many clients log in / alone"),
     JOIN(Unit.SHARE, true, true, "p99 of put while a member joins / alone"),
     JOINTIME(Unit.SECONDS, true, false, "time until it has joined");
 
@@ -83,7 +83,7 @@ record Row(Kind kind, int size, int inFlight) {
       return meaning;
     }
 
-    /** Whether it is measured together with another kind, and cannot be asked for. */
+    /** Whether this kind is measured together with another, and cannot be requested alone. */
     private boolean isByproduct() {
       return this == COMPACTINGTAIL || this == JOINTIME;
     }
@@ -93,7 +93,7 @@ record Row(Kind kind, int size, int inFlight) {
     }
   }
 
-  /** In what a row is measured. */
+  /** The unit of a row. */
   enum Unit {
     PER_SECOND("/s"),
     EVENTS_PER_SECOND("ev/s"),
@@ -113,7 +113,7 @@ record Row(Kind kind, int size, int inFlight) {
     }
   }
 
-  /** The rows of that form. */
+  /** Parses the names of rows. */
   static List<Row> parse(List<String> texts) throws UsageException {
     List<Row> rows = new ArrayList<>();
     for (String text : texts) {
@@ -146,20 +146,20 @@ record Row(Kind kind, int size, int inFlight) {
             .filter(kind -> !kind.isByproduct())
             .map(kind -> kind.label() + (kind.sized ? "SIZE" : "") + (kind.loaded ? ":N" : ""))
             .collect(Collectors.joining(", "));
-    throw new UsageException("no row '" + text + "'; there are " + forms);
+    throw new UsageException("unknown row '" + text + "'; the rows are " + forms);
   }
 
-  /** How it is written. */
+  /** The name of the row on the command line. */
   String name() {
     return kind.label() + (size == 0 ? "" : size) + (inFlight == 0 ? "" : ":" + inFlight);
   }
 
-  /** The row of the time that it took, measured together with it. */
+  /** The companion row that reports this row's duration. */
   Row time() {
     return new Row(Kind.JOINTIME, size, 0);
   }
 
-  /** The row of its latencies, measured together with it. */
+  /** The companion row that reports this row's tail latency. */
   Row tail() {
     return new Row(Kind.COMPACTINGTAIL, 0, inFlight);
   }

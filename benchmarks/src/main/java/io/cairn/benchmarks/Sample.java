@@ -12,22 +12,22 @@ import io.cairn.benchmarks.load.LoadResult;
  * @param generatorShare the load generator's share of a core
  */
 record Sample(double value, double p99Micros, double cpuMicros, double generatorShare) {
-  /** Of a run whose requests count. */
+  /** A sample of the requests per second. */
   static Sample requests(LoadResult result) {
     return of(result.perSecond(), result);
   }
 
-  /** Of a run whose events count. */
+  /** A sample of the watch events per second. */
   static Sample events(LoadResult result) {
     return of(result.eventsPerSecond(), result);
   }
 
-  /** Of a run whose steadiness counts. */
+  /** A sample of the longest time without a response. */
   static Sample longestSilence(LoadResult result) {
     return of(result.longestSilenceMillis(), result);
   }
 
-  /** Of something that is no load. */
+  /** A sample that does not come from a load, such as a size. */
   static Sample plain(double value) {
     return new Sample(value, Double.NaN, Double.NaN, Double.NaN);
   }

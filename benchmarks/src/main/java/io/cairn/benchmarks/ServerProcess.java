@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A contender's server: one member, or a cluster of several, with data directories of its own that
- * are deleted at the end. What it uses is the sum over its members.
+ * A contender's server, which is one member or a cluster. Its data directories are deleted when it
+ * is closed. Resource usage is summed over its members.
  */
 final class ServerProcess implements AutoCloseable {
   private static final long READY_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
@@ -36,7 +36,8 @@ final class ServerProcess implements AutoCloseable {
   private static final double CALL_SECONDS_MAX = 10;
   private static final double COUNT_SECONDS_MAX = 600;
 
-  // Of StatusResponse, ResponseHeader, MemberAddRequest, MemberAddResponse and Member.
+  // Field numbers of StatusResponse, ResponseHeader, MemberAddRequest, MemberAddResponse and
+  // Member.
   private static final int HEADER = 1;
   private static final int STATUS_LEADER = 4;
   private static final int HEADER_MEMBER = 2;
@@ -45,15 +46,15 @@ final class ServerProcess implements AutoCloseable {
   private static final int ADDED_MEMBER = 2;
   private static final int MEMBER_ID = 1;
 
-  /** Of AuthenticateResponse. */
+  /** A field number of AuthenticateResponse. */
   private static final int TOKEN = 2;
 
   private final Contender contender;
   private final Path folder;
   private final List<MemberProcess> members = new ArrayList<>();
   private final Thread guard = new Thread(this::killAndDelete);
-  private volatile @Nullable MemberProcess joiner; // Read by the guard, too.
-  private @Nullable String token; // Of the user that loads it, while it has users.
+  private volatile @Nullable MemberProcess joiner; // Also read by the shutdown hook.
+  private @Nullable String token; // The token of the load's user, while authentication is enabled.
 
   private ServerProcess(Contender contender, Path parent, int size, boolean slowSync)
       throws IOException {
@@ -65,18 +66,21 @@ final class ServerProcess implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(guard);
   }
 
-  /** One that is not started yet. */
+  /** Prepares a server without starting it. */
   static ServerProcess prepare(Contender contender, Trial.Settings settings) throws IOException {
     return new ServerProcess(contender, settings.folder(), settings.members(), false);
   }
 
-  /** The same, with every sync of a file 5 ms longer. */
+  /** Prepares a server on which every sync of a file takes 5 ms longer. */
   static ServerProcess prepareWithSlowSync(Contender contender, Trial.Settings settings)
       throws IOException {
     return new ServerProcess(contender, settings.folder(), settings.members(), true);
   }
 
-  /** Starts it and waits until it has answered a put; returns the seconds that took. */
+  /**
+   * Starts the server and waits until it has acknowledged a put. Returns the time taken, in
+   * seconds.
+   */
   double start() throws IOException, InterruptedException {
     String cluster =
         members.stream().map(MemberProcess::asInitial).collect(Collectors.joining(","));
@@ -90,7 +94,7 @@ final class ServerProcess implements AutoCloseable {
     return (System.nanoTime() - begun) / 1e9;
   }
 
-  /** Asks it to stop and waits until it has. */
+  /** Stops the server and waits for it. */
   void stop() throws IOException, InterruptedException {
     members.forEach(MemberProcess::terminate);
     for (MemberProcess member : members) {
@@ -99,14 +103,14 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Loads it for {@code seconds} after {@code warmSeconds}, through its leader. Refused requests
-   * are a failure.
+   * Runs a load against the leader for {@code seconds}, after a warm-up. Fails if a request is
+   * refused.
    */
   LoadResult load(Workload workload, double warmSeconds, double seconds) throws IOException {
     return load(List.of(leader().endpoint()), workload, warmSeconds, seconds);
   }
 
-  /** The same through all members alike. */
+  /** Runs a load that is spread evenly over all members. */
   LoadResult loadAll(Workload workload, double warmSeconds, double seconds) throws IOException {
     return load(
         members.stream().map(MemberProcess::endpoint).toList(), workload, warmSeconds, seconds);
@@ -127,8 +131,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Loads it through its leader for {@code warmSeconds}, then starts an event and measures until it
-   * is over.
+   * Runs a load against the leader. After {@code warmSeconds}, starts an event and measures until
+   * it completes.
    */
   LoadResult loadBeside(
       Workload workload, double warmSeconds, double secondsMax, Supplier<? extends Future<?>> event)
@@ -142,8 +146,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Adds a member without data and makes it a voter as soon as the leader holds it to be up to
-   * date; returns the seconds that took. May run beside a load.
+   * Adds a member without data, and promotes it as soon as the leader considers it up to date.
+   * Returns the time taken, in seconds. May run concurrently with a load.
    */
   double join() throws IOException, InterruptedException {
     long begun = System.nanoTime();
@@ -162,7 +166,7 @@ final class ServerProcess implements AutoCloseable {
     return (System.nanoTime() - begun) / 1e9;
   }
 
-  /** Adds an administrator that also loads it; its name is its password. */
+  /** Adds an administrator, who is also the load's user. The password equals the name. */
   void addUser() throws IOException {
     String name = Operation.USER;
     for (String each : List.of("root", name)) {
@@ -171,20 +175,20 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Serves users only from now on, which all further loads are. */
+  /** Enables authentication. Later loads run as the user. */
   void turnUsersOn() throws IOException {
     ask("AuthEnable", new byte[0]);
     byte[] login = concatenated(Fields.of(1, Operation.USER), Fields.of(2, Operation.USER));
     token = Fields.parse(ask("Authenticate", login)).text(TOKEN);
   }
 
-  /** Serves every client again. */
+  /** Disables authentication. */
   void turnUsersOff() throws IOException {
     ask("AuthDisable", new byte[0]);
     token = null;
   }
 
-  /** Lets so many clients log in at once; how many of them are refused is part of the result. */
+  /** Logs in this many clients at once. The result counts the refused logins. */
   LoadResult logIn(int clients) throws IOException {
     Workload logins = Workload.of(Operation.LOGIN, clients, 1);
     try (LoadGenerator generator = generator(List.of(leader().endpoint()), logins, pids())) {
@@ -197,12 +201,12 @@ final class ServerProcess implements AutoCloseable {
         leader().endpoint(), "/etcdserverpb.Auth/" + method, token, request, CALL_SECONDS_MAX);
   }
 
-  /** What its memory holds, mapped files included, in megabytes. */
+  /** The resident memory in megabytes, including mapped files. */
   double residentMegabytes() throws IOException {
     return ProcessUsage.residentMegabytes(pids());
   }
 
-  /** What its data directories occupy, in megabytes. */
+  /** The size of the data directories, in megabytes. */
   double diskMegabytes() throws IOException, InterruptedException {
     double megabytes = 0;
     for (MemberProcess member : members) {
@@ -222,7 +226,7 @@ final class ServerProcess implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(guard);
     } catch (IllegalStateException e) {
-      return; // We are being shut down; the guard deletes what is left.
+      return; // The JVM is shutting down, and the shutdown hook deletes what is left.
     }
     delete();
   }
@@ -239,14 +243,14 @@ final class ServerProcess implements AutoCloseable {
         }
         last = result.lastFailure();
       } catch (IOException e) {
-        last = e.toString(); // Not listening yet.
+        last = e.toString(); // The server is not listening yet.
       }
       Thread.sleep(POLL_MILLIS);
     }
     throw member.failure("not ready: " + last, null);
   }
 
-  /** The member that says it leads; the only one leads in any case. */
+  /** The member that reports itself as leader, or the only member. */
   private MemberProcess leader() throws IOException {
     if (members.size() == 1) {
       return members.getFirst();
@@ -264,7 +268,7 @@ final class ServerProcess implements AutoCloseable {
         return member;
       }
     }
-    throw members.getFirst().failure("no member leads", null);
+    throw members.getFirst().failure("the cluster has no leader", null);
   }
 
   private byte[] askUntilItWorks(String path, byte[] request, long begun)

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * A warm server: first what writes, then, after a restart, what reads. etcd 3.4 reads slower after
+ * Measures a warm server: writes first, and reads after a restart. etcd 3.4 reads more slowly after
  * a burst of writes, so the restart shows it at its best.
  */
 final class ServingTrial implements Trial {
@@ -49,7 +49,8 @@ final class ServingTrial implements Trial {
       if (!reads.isEmpty()) {
         server.stop();
         server.start();
-        // In a cluster linearizable reads are more than serializable ones: all members have a part.
+        // In a cluster, linearizable reads cost more than serializable ones, because they involve
+        // the other members.
         Operation read = settings.members() > 1 ? Operation.GET : Operation.SGET;
         warm(server, Workload.of(read, 64, keys), settings);
       }
@@ -88,7 +89,7 @@ final class ServingTrial implements Trial {
       case JSONPUT, JSONGET -> {
         Operation operation = row.kind() == Kind.JSONPUT ? Operation.JSONPUT : Operation.JSONGET;
         Workload calls = Workload.of(operation, inFlight, keys);
-        // The gateway has code of its own, which the server's warm-up has not run.
+        // The server's warm-up has not run the gateway's code.
         results.accept(
             row, Sample.requests(server.load(calls, settings.warmSeconds(), settings.seconds())));
       }
@@ -106,7 +107,8 @@ final class ServingTrial implements Trial {
       case COMPACTING -> {
         Workload puts = Workload.of(Operation.PUT, inFlight, keys);
         LoadResult alone = server.load(puts, SETTLE_SECONDS, settings.seconds());
-        // Without settling: the first compaction, with the most to forget, is to be measured.
+        // Do not let the load settle, because the first compaction is the largest and must be
+        // measured.
         LoadResult beside = server.load(puts.whileCompacting(), 0, settings.seconds());
         if (beside.compactions() == 0) {
           throw new IOException(row.name() + ": no compaction began within the measured time");

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** A server on a disk that takes 5 ms for every sync, as an ordinary disk does. */
+/** Measures a server on a disk that takes 5 ms for every sync, as an ordinary disk does. */
 final class SlowDiskTrial implements Trial {
   @Override
   public List<Row> of(List<Row> rows) {

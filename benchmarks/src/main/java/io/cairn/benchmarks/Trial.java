@@ -8,17 +8,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Rows that are measured on one server in one go, because they need the same preparation. */
+/**
+ * A group of rows that need the same preparation, and are therefore measured in one run of a
+ * server.
+ */
 interface Trial {
   /**
-   * How long and how much.
+   * The durations and sizes of a comparison.
    *
    * @param seconds how long each load is measured
-   * @param warmSeconds how long a started server is warmed
+   * @param warmSeconds how long a started server is warmed up
    * @param keys how many keys the loads use
    * @param manyKeys how many keys the rows with many keys use
    * @param members how many members each server has
-   * @param folder where data directories are made
+   * @param folder the parent of the data directories
    */
   record Settings(
       double seconds, double warmSeconds, int keys, int manyKeys, int members, Path folder) {}
@@ -26,7 +29,7 @@ interface Trial {
   /** How long a load runs before it is measured. */
   double SETTLE_SECONDS = 0.5;
 
-  /** Which of {@code rows} this measures. */
+  /** Returns those of {@code rows} that this trial measures. */
   List<Row> of(List<Row> rows);
 
   /** Measures {@code rows} once. */

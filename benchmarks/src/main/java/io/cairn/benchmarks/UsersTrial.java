@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 
-/** What it costs a server to have users, and other clients that many of them log in at once. */
+/**
+ * Measures the cost of authentication, and the effect of many concurrent logins on other clients.
+ */
 final class UsersTrial implements Trial {
   private static final Set<Kind> KINDS = EnumSet.of(Kind.USERPUT, Kind.USERGET, Kind.LOGINS);
   private static final double LOGIN_SECONDS_MAX = 300;
@@ -46,7 +48,9 @@ final class UsersTrial implements Trial {
     }
   }
 
-  /** The load with users, measured between two without: a server gets faster with time. */
+  /**
+   * Measures the load with users between two runs without, because a server gets faster over time.
+   */
   private static Sample withUsers(
       Contender contender, ServerProcess server, Row row, Workload load, Settings settings)
       throws IOException {

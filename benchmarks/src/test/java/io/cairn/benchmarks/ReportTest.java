@@ -85,9 +85,9 @@ final class ReportTest {
     assertThatThrownBy(() -> Row.parse(List.of(text)))
         .isInstanceOf(UsageException.class)
         .hasMessageStartingWith(
-            "no row '"
+            "unknown row '"
                 + text
-                + "'; there are start, firstSIZE:N, secondSIZE:N, getsecondSIZE:N, stop:N,");
+                + "'; the rows are start, firstSIZE:N, secondSIZE:N, getsecondSIZE:N, stop:N,");
   }
 
   @Test

@@ -41,7 +41,7 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
     this.restsUntil = System.nanoTime();
   }
 
-  /** Begins the next compaction if its time has come. */
+  /** Starts the next compaction if it is due. */
   void turn(long now) throws IOException {
     if (state == State.RESTING && now - restsUntil >= 0) {
       state = State.LEARNING_THE_REVISION;
@@ -51,12 +51,12 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
     }
   }
 
-  /** Compactions that the server was asked for. */
+  /** The number of compactions requested. */
   long begun() {
     return begun;
   }
 
-  /** Requests that the server has refused. */
+  /** The number of requests that the server has refused. */
   long failed() {
     return failed;
   }
@@ -83,7 +83,7 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
       begun++;
       state = State.COMPACTING;
       connection.call(compactHeaders, requests.buffer(), requests.compact(revision));
-      return; // The caller, which has read this, flushes.
+      return; // The caller flushes after this read.
     }
     failed += succeeded ? 0 : 1;
     state = State.RESTING;
@@ -95,7 +95,10 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
     connection.close();
   }
 
-  /** The revision in the header, which is the first field of an answer and consists of numbers. */
+  /**
+   * Reads the revision from the header, which is the first field of a response and contains only
+   * numbers.
+   */
   static long revision(byte[] answer) {
     int at = GRPC_PREFIX + 1;
     int end = at + 1 + answer[at];

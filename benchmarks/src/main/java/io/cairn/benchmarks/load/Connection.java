@@ -9,19 +9,19 @@ interface Connection extends AutoCloseable {
   /** The headers of a call to {@code path}, with the token of a user if there is one. */
   byte[] headers(String path, @Nullable String token);
 
-  /** Starts a call, to be sent with the next flush; returns its stream, 1, 3, 5 and so on. */
+  /** Starts a call, which is sent with the next flush. Returns its stream ID: 1, 3, 5 and so on. */
   int call(byte[] headers, byte[] body, int length);
 
-  /** Writes as much as the socket takes. */
+  /** Writes as much as the socket accepts. */
   void flush() throws IOException;
 
-  /** Takes in what has arrived. */
+  /** Processes the data that has arrived. */
   void read() throws IOException;
 
   /** Whether calls may begin. */
   boolean isReady();
 
-  /** How many calls may be under way at a time; known once the connection is ready. */
+  /** The maximum number of calls in flight; known once the connection is ready. */
   int callsMax();
 
   /** The message of the last failed call, empty if there is none. */

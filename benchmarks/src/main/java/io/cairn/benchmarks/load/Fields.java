@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A protobuf message as its fields: numbers, and whatever is delimited by a length. Of a field that
- * is there several times the last one counts.
+ * The varint and length-delimited fields of a protobuf message. If a field is repeated, the last
+ * value wins.
  */
 public final class Fields {
   private static final int VARINT = 0;
@@ -33,28 +33,28 @@ public final class Fields {
           at[0] += bytes.length;
           fields.delimited.put(tag >>> 3, bytes);
         }
-        default -> throw new IllegalArgumentException("field of an unknown type in an answer");
+        default -> throw new IllegalArgumentException("a response has a field of an unknown type");
       }
     }
     return fields;
   }
 
-  /** The number of a field, 0 if it is not there. */
+  /** The value of a varint field; 0 if it is absent. */
   public long number(int field) {
     return numbers.getOrDefault(field, 0L);
   }
 
-  /** The text of a field, empty if it is not there. */
+  /** The value of a string field; empty if it is absent. */
   public String text(int field) {
     return new String(delimited.getOrDefault(field, new byte[0]), StandardCharsets.UTF_8);
   }
 
-  /** The message of a field, without fields if it is not there. */
+  /** The value of a message field; empty if it is absent. */
   public Fields message(int field) {
     return parse(delimited.getOrDefault(field, new byte[0]));
   }
 
-  /** A message with one number. */
+  /** Encodes a message with one varint field. */
   public static byte[] of(int field, long number) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     varint(out, (long) field << 3 | VARINT);
@@ -62,7 +62,7 @@ public final class Fields {
     return out.toByteArray();
   }
 
-  /** A message with one text. */
+  /** Encodes a message with one string field. */
   public static byte[] of(int field, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     ByteArrayOutputStream out = new ByteArrayOutputStream();

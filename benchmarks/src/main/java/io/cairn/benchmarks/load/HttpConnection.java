@@ -15,19 +15,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/2 connection that does what a load of small gRPC calls needs, and no more (RFC 9113).
+ * A minimal HTTP/2 client connection for small gRPC calls (RFC 9113).
  *
- * <p>Both flow-control windows of what comes in are opened wide; those of what goes out are kept.
- * What is written is collected until {@link #flush}, so that requests which follow from one read
- * leave in one write. Belongs to one thread.
+ * <p>It opens its receive windows wide, and respects the server's windows. Output is buffered until
+ * {@link #flush}, so that the requests caused by one read are sent in one write. Belongs to one
+ * thread.
  */
 final class HttpConnection implements Connection {
   /** Receives the data of a stream. */
   interface Receiver {
-    /** A piece of a message stream; valid during the call. */
+    /** Receives part of a stream's data. The array is valid only during the call. */
     void data(int stream, byte[] bytes, int from, int length);
 
-    /** The call is over. May be said twice of a call that the server resets afterwards. */
+    /**
+     * Reports that the call has completed. It may be reported twice if the server resets the stream
+     * afterwards.
+     */
     void ended(int stream, boolean succeeded);
   }
 
@@ -65,11 +68,11 @@ final class HttpConnection implements Connection {
   private int callsMax = Integer.MAX_VALUE;
   private boolean ready;
   private int received;
-  // What has come in on each call that stays open, since its window was last opened. Such calls are
-  // the first of their connection, so half the stream's number is the index.
+  // The bytes received on each long-lived call since its last window update. Such calls are the
+  // first of their connection, so the index is half the stream ID.
   private int[] receivedByOpenCall = new int[0];
 
-  /** What is left of a request. */
+  /** The unsent part of a request. */
   private static final class Body {
     private final byte[] bytes;
     private final boolean endsStream;
@@ -94,7 +97,8 @@ final class HttpConnection implements Connection {
     this.key = channel.register(selector, SelectionKey.OP_READ, this);
     out.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     frame(12, SETTINGS, 0, 0);
-    // Without a table, equal header blocks mean equal headers: what ResponseHeaders relies on.
+    // Without a dynamic table, equal header blocks mean equal headers. ResponseHeaders relies on
+    // that.
     out.putShort((short) SETTING_HEADER_TABLE_SIZE).putInt(0);
     out.putShort((short) SETTING_INITIAL_WINDOW).putInt(WINDOW);
     frame(4, WINDOW_UPDATE, 0, 0);
@@ -135,13 +139,13 @@ final class HttpConnection implements Connection {
     return callsMax;
   }
 
-  /** Starts a call with one message and no more to come; returns its stream. */
+  /** Starts a call with a single message, and returns its stream ID. */
   @Override
   public int call(byte[] headers, byte[] body, int length) {
     return call(headers, body, length, true);
   }
 
-  /** Starts a call that stays open; returns its stream. Only before any other calls. */
+  /** Starts a long-lived call, and returns its stream ID. Such calls must precede all others. */
   int open(byte[] headers, byte[] body, int length) {
     receivedByOpenCall = Arrays.copyOf(receivedByOpenCall, (nextStream >>> 1) + 1);
     return call(headers, body, length, false);
@@ -150,7 +154,8 @@ final class HttpConnection implements Connection {
   private int call(byte[] headers, byte[] body, int length, boolean endsStream) {
     int stream = nextStream;
     if (stream < 0) {
-      throw new IllegalStateException("a connection has no more than 2^30 calls; use several");
+      throw new IllegalStateException(
+          "a connection supports at most 2^30 calls; use more connections");
     }
     nextStream += 2;
     frame(headers.length, HEADERS, END_HEADERS, stream);
@@ -272,7 +277,7 @@ final class HttpConnection implements Connection {
         sendWaiting();
       }
       default -> {
-        // Frames of other types carry nothing that matters here.
+        // Frames of other types are ignored.
       }
     }
   }
@@ -370,7 +375,7 @@ final class HttpConnection implements Connection {
     }
   }
 
-  /** A header by the number that its name has in HPACK's static table, not to be remembered. */
+  /** Writes a literal header without indexing. Its name is an index into HPACK's static table. */
   private static void literal(ByteBuffer block, int name, String value) {
     if (name < 15) {
       block.put((byte) name);

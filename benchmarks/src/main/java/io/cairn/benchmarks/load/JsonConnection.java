@@ -64,7 +64,9 @@ final class JsonConnection implements Connection {
     byte[] number = Integer.toString(length).getBytes(ISO_8859_1);
     int needed = headers.length + number.length + END_OF_HEAD.length + length;
     if (out.remaining() < needed) {
-      out = ByteBuffer.allocate(needed); // Nothing is left in it: the last request was answered.
+      out =
+          ByteBuffer.allocate(
+              needed); // The buffer is empty, because the last request has been answered.
     }
     out.put(headers).put(number).put(END_OF_HEAD).put(body, 0, length);
     int stream = nextStream;
@@ -97,7 +99,7 @@ final class JsonConnection implements Connection {
       if (!in.hasRemaining()) {
         in = ByteBuffer.allocate(2 * in.capacity()).put(in.flip());
       }
-      return; // The selector says when there is more.
+      return; // The selector reports when more data arrives.
     }
     if (end != in.position() || !waiting) {
       throw new IOException("the server sent more than the response");
@@ -111,7 +113,7 @@ final class JsonConnection implements Connection {
     receiver.ended(nextStream - 2, succeeded);
   }
 
-  /** Where the response ends in the buffer. */
+  /** The end of the response in the buffer. */
   private int endOfResponse() throws IOException {
     int body = indexOf(END_OF_HEAD, 0);
     if (body == INCOMPLETE) {
@@ -127,12 +129,15 @@ final class JsonConnection implements Connection {
       return end <= in.position() ? end : INCOMPLETE;
     }
     if (!head.contains(CHUNKED)) {
-      throw new IOException("the server does not say how long its response is");
+      throw new IOException("the response has no length");
     }
     return endOfChunks(body);
   }
 
-  /** Where the chunks end that begin at {@code body}: each has its length before it, the last 0. */
+  /**
+   * Finds the end of a chunked body that begins at {@code body}. Each chunk is preceded by its
+   * length, and the last has length 0.
+   */
   private int endOfChunks(int body) {
     int at = body;
     while (true) {

@@ -2,8 +2,8 @@
 package io.cairn.benchmarks.load;
 
 /**
- * A histogram of latencies that is exact to less than one per cent at any size: each power of two
- * nanoseconds is divided into 128 equal parts.
+ * A histogram of latencies with an error below one percent. Each power of two is divided into 128
+ * equal buckets.
  */
 final class Latencies {
   private static final int PART_BITS = 7;
@@ -13,24 +13,24 @@ final class Latencies {
   private long total;
   private long nanosMax;
 
-  /** Counts one of {@code nanos}, at least 0. */
+  /** Records a latency, which must not be negative. */
   void add(long nanos) {
     counts[bucket(nanos)]++;
     total++;
     nanosMax = Math.max(nanosMax, nanos);
   }
 
-  /** How many there are. */
+  /** The number of recorded latencies. */
   long total() {
     return total;
   }
 
-  /** The longest, in microseconds. */
+  /** The highest latency, in microseconds. */
   double microsMax() {
     return nanosMax / 1_000.0;
   }
 
-  /** The latency in microseconds that {@code share} of all do not exceed; 0 if there are none. */
+  /** The quantile {@code share} of the latencies, in microseconds; 0 if there are none. */
   double micros(double share) {
     long wanted = (long) Math.ceil(total * share);
     long passed = 0;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a fixed number of requests in flight against one or more endpoints and measures the
  * responses. The next request is sent when one is answered (a closed loop), so a slow server gets
- * fewer requests, as from real clients. Good for one run; belongs to one thread.
+ * fewer requests, as from real clients. An instance serves one run, and belongs to one thread.
  */
 public final class LoadGenerator implements AutoCloseable {
   private static final long SEED = 42;
@@ -45,7 +45,7 @@ public final class LoadGenerator implements AutoCloseable {
   private String lastFailure = "";
   private boolean measuring;
 
-  /** When the last answer came while measuring, and the longest time between two. */
+  /** The time of the last measured response, and the longest gap between two responses. */
   private long lastHeard;
 
   private long longestSilence;
@@ -54,7 +54,7 @@ public final class LoadGenerator implements AutoCloseable {
    * Connects, and waits until the server is ready and all watchers are created.
    *
    * @param endpoints where the server listens; connections are spread over them
-   * @param pids the server's processes, to measure what they use; may be empty
+   * @param pids the server's processes, whose resource usage is measured; may be empty
    * @param progress receives a line per second
    * @throws IOException when an endpoint cannot be reached or does not serve in time
    */
@@ -68,10 +68,9 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /**
-   * The same in the name of a user.
+   * Connects on behalf of a user.
    *
-   * @param token what the user has got for its password; null for no user. Watchers and compactions
-   *     are always without
+   * @param token the user's token, or null. Watchers and compactions never send it
    */
   public LoadGenerator(
       List<InetSocketAddress> endpoints,
@@ -103,7 +102,7 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /**
-   * Asks for {@code warmSeconds}, then measures for {@code seconds}.
+   * Warms up for {@code warmSeconds}, then measures for {@code seconds}.
    *
    * @throws IOException when a connection breaks
    */
@@ -116,7 +115,7 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /**
-   * Asks {@code count} times and measures all of it; ends after {@code secondsMax} at the latest.
+   * Sends {@code count} requests and measures all of them, for at most {@code secondsMax}.
    *
    * @throws IOException when a connection breaks
    */
@@ -129,8 +128,8 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /**
-   * Asks for {@code warmSeconds}, then starts an event and measures until it is over, or {@code
-   * secondsMax} have passed.
+   * Warms up for {@code warmSeconds}, then starts an event and measures until it completes, for at
+   * most {@code secondsMax}.
    *
    * @throws IOException when a connection breaks
    */
@@ -162,7 +161,7 @@ public final class LoadGenerator implements AutoCloseable {
     selector.close();
   }
 
-  /** What had been counted when measuring began. */
+  /** The counters at the start of the measurement. */
   private record Measurement(
       long nanos, double serverCpu, double ownCpu, long events, long compactions) {}
 
@@ -173,7 +172,7 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   private LoadResult end(Measurement before) throws IOException {
-    heard(System.nanoTime()); // It may be silent to the end.
+    heard(System.nanoTime()); // The longest gap may be the one at the end.
     measuring = false;
     Measurement after = now();
     return new LoadResult(
@@ -228,7 +227,7 @@ public final class LoadGenerator implements AutoCloseable {
     }
   }
 
-  /** Notes the end of a silence. */
+  /** Records the gap since the previous response. */
   private void heard(long now) {
     longestSilence = Math.max(longestSilence, now - lastHeard);
     lastHeard = now;
@@ -303,7 +302,7 @@ public final class LoadGenerator implements AutoCloseable {
     long now = begun;
     while (!senders.stream().allMatch(sender -> sender.connection().isReady())) {
       if (now - begun > SETUP_NANOS_MAX) {
-        throw new IOException("the server accepts connections and does not serve them");
+        throw new IOException("the server accepts connections but does not serve them");
       }
       turn(now);
       now = System.nanoTime();
@@ -313,7 +312,7 @@ public final class LoadGenerator implements AutoCloseable {
       int callsMax = sender.connection().callsMax();
       if (calls > callsMax) {
         throw new IOException(
-            "the server takes only "
+            "the server allows only "
                 + callsMax
                 + " calls at a time on a connection, not "
                 + calls

@@ -59,12 +59,12 @@ public record LoadResult(
     return requests == 0 ? 0 : generatorCpuSeconds / requests * 1e6;
   }
 
-  /** How much of one core the generator took. */
+  /** The share of one core that the generator used. */
   public double generatorCpuShare() {
     return generatorCpuSeconds / seconds;
   }
 
-  /** One line for people. */
+  /** A one-line summary. */
   public String line() {
     StringBuilder line = new StringBuilder();
     line.append(

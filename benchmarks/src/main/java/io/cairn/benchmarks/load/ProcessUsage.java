@@ -15,7 +15,7 @@ public final class ProcessUsage {
 
   private ProcessUsage() {}
 
-  /** CPU seconds, user and system together, of all of {@code pids}. */
+  /** The user and system CPU time of all {@code pids}, in seconds. */
   public static double cpuSeconds(List<Long> pids) throws IOException {
     double seconds = 0;
     for (long pid : pids) {
@@ -27,7 +27,7 @@ public final class ProcessUsage {
     return seconds;
   }
 
-  /** Megabytes of memory that all of {@code pids} occupy, files mapped into it included. */
+  /** The resident memory of all {@code pids} in megabytes, including mapped files. */
   public static double residentMegabytes(List<Long> pids) throws IOException {
     double megabytes = 0;
     for (long pid : pids) {

@@ -24,7 +24,7 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
   private final RequestWriter requests;
   private final Listener listener;
   private final byte[] headers;
-  // When the call with the number n began, or OVER; a ring over oldest to next, since calls end
+  // A ring buffer of the start time of each call, or OVER, from 'oldest' to 'next'. Calls complete
   // roughly in the order in which they began.
   private long[] begun = new long[1 << 10];
   private int oldest;
@@ -64,15 +64,16 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
 
   @Override
   public void data(int stream, byte[] bytes, int from, int length) {
-    // See above.
+    // The content of responses is ignored.
   }
 
   @Override
   public void ended(int stream, boolean succeeded) {
-    int call = stream >>> 1; // All calls of the connection are ours, and streams are odd.
+    int call =
+        stream >>> 1; // This sender makes all calls of the connection, and stream IDs are odd.
     int slot = call & (begun.length - 1);
     if (call < oldest || begun[slot] == OVER) {
-      return; // Reset by the server after it has answered.
+      return; // The server has reset the stream after its response.
     }
     long nanos = System.nanoTime() - begun[slot];
     begun[slot] = OVER;

@@ -31,7 +31,7 @@ final class RequestWriter {
     this.buffer = new byte[2 * workload.valueBytes() + 256];
   }
 
-  /** Where requests are written; valid up to the length returned, until the next one. */
+  /** The buffer that holds the last request written. */
   byte[] buffer() {
     return buffer;
   }
@@ -56,7 +56,7 @@ final class RequestWriter {
       }
       case PAGE -> {
         key(0x0a, pick());
-        zeroByte(0x12); // to the end
+        zeroByte(0x12); // range end: all later keys
         tagged(0x18, workload.rangeKeys()); // limit
       }
       case LOGIN -> {
@@ -72,7 +72,7 @@ final class RequestWriter {
         length(0x0a, 2 + KEY_BYTES);
         key(0x0a, key);
       }
-      case JSONPUT, JSONGET -> throw new IllegalStateException("not a message of gRPC");
+      case JSONPUT, JSONGET -> throw new IllegalStateException("not a gRPC operation");
     }
     return complete();
   }
@@ -105,7 +105,7 @@ final class RequestWriter {
     at += bytes.length;
   }
 
-  /** Writes a request that creates a watcher of everything. */
+  /** Writes a request that creates a watcher of all keys. */
   int watch() {
     at = GRPC_PREFIX;
     length(0x0a, 6);
@@ -114,7 +114,7 @@ final class RequestWriter {
     return complete();
   }
 
-  /** Writes a request to forget what is older than {@code revision}, and to say when it is done. */
+  /** Writes a request for a physical compaction up to {@code revision}. */
   int compact(long revision) {
     at = GRPC_PREFIX;
     tagged(0x08, revision);
@@ -159,7 +159,7 @@ final class RequestWriter {
     at += workload.valueBytes();
   }
 
-  /** Where the value of {@code key} begins. */
+  /** The offset at which the value of {@code key} begins. */
   private static int valueAt(long key) {
     return (int) (key * 7919 % KINDS_OF_VALUES);
   }
@@ -171,7 +171,7 @@ final class RequestWriter {
     put(key);
   }
 
-  /** Version of the key greater than 0. */
+  /** Writes the comparison "the key's version is greater than 0". */
   private void compareExists(long key) {
     length(0x0a, 2 + 2 + 2 + KEY_BYTES + 2);
     tagged(0x08, 1); // greater

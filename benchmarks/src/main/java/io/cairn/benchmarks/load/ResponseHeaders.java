@@ -36,7 +36,7 @@ final class ResponseHeaders {
     }
   }
 
-  /** Whether these are trailers that say so. */
+  /** Whether the block is the trailers of a successful call. */
   boolean isSuccess(byte[] bytes, int from, int length) throws IOException {
     for (int i = 0; i < known.size(); i++) {
       byte[] block = known.get(i).block;
@@ -49,7 +49,7 @@ final class ResponseHeaders {
     boolean success = status != null && status.toString().equals("0");
     if (status != null && !success) {
       CharSequence message = headers.get("grpc-message");
-      // Not remembered: each failure is to be seen.
+      // Failures are not cached, so that each updates lastFailure.
       lastFailure = "status " + status + (message == null ? "" : ": " + message);
     } else if (known.size() < KNOWN_MAX) {
       known.add(new Known(Arrays.copyOfRange(bytes, from, from + length), success));
@@ -57,7 +57,7 @@ final class ResponseHeaders {
     return success;
   }
 
-  /** The error text of the last failed call, or nothing. */
+  /** The error text of the last failed call; empty if there is none. */
   String lastFailure() {
     return lastFailure;
   }

@@ -10,7 +10,7 @@ import java.nio.channels.Selector;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One gRPC call on a connection of its own, for what is asked seldom. */
+/** One gRPC call on a separate connection, for infrequent requests. */
 public final class UnaryCall {
   private static final int GRPC_PREFIX = 5;
   private static final int TURN_MILLIS_MAX = 10;
@@ -18,17 +18,16 @@ public final class UnaryCall {
   private UnaryCall() {}
 
   /**
-   * Calls the method at {@code path} and waits for its answer.
+   * Calls the method at {@code path} and waits for its response.
    *
-   * @return the message that came back
-   * @throws IOException when the server cannot be reached, refuses, or takes too long
+   * @throws IOException when the server is unreachable, refuses the call or times out
    */
   public static byte[] ask(InetSocketAddress server, String path, byte[] message, double secondsMax)
       throws IOException {
     return ask(server, path, null, message, secondsMax);
   }
 
-  /** The same in the name of the user with that token, if there is one. */
+  /** Makes the call with a user's token, unless that is null. */
   public static byte[] ask(
       InetSocketAddress server,
       String path,
@@ -46,7 +45,7 @@ public final class UnaryCall {
       connection.flush();
       while (!answer.over) {
         if (System.nanoTime() - begun > secondsMax * 1e9) {
-          throw new IOException("no answer from " + server + " to " + path);
+          throw new IOException("no response from " + server + " to " + path);
         }
         selector.select(TURN_MILLIS_MAX);
         for (SelectionKey key : selector.selectedKeys()) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
 
-/** A connection with watchers of all keys, each on a stream of its own, whose events it counts. */
+/** A connection that counts the events of watchers of all keys. Each watcher has its own stream. */
 final class WatchConnection implements HttpConnection.Receiver, AutoCloseable {
   private static final String PATH = "/etcdserverpb.Watch/Watch";
 
@@ -13,7 +13,7 @@ final class WatchConnection implements HttpConnection.Receiver, AutoCloseable {
   private final WatchCounter[] counters;
   private long ended;
 
-  /** Connects and asks for {@code watchers}. */
+  /** Connects and requests {@code watchers}. */
   WatchConnection(
       InetSocketAddress address, Selector selector, RequestWriter requests, int watchers)
       throws IOException {
@@ -28,7 +28,7 @@ final class WatchConnection implements HttpConnection.Receiver, AutoCloseable {
     connection.flush();
   }
 
-  /** Watchers that the server has created. */
+  /** The number of watchers that the server has created. */
   long created() {
     long created = 0;
     for (WatchCounter counter : counters) {
@@ -37,7 +37,7 @@ final class WatchConnection implements HttpConnection.Receiver, AutoCloseable {
     return created;
   }
 
-  /** Events that have come, over all watchers. */
+  /** The number of events received by all watchers. */
   long events() {
     long events = 0;
     for (WatchCounter counter : counters) {
@@ -46,7 +46,7 @@ final class WatchConnection implements HttpConnection.Receiver, AutoCloseable {
     return events;
   }
 
-  /** Watchers that the server has ended, which it should not. */
+  /** The number of watchers that the server has cancelled, which should be 0. */
   long ended() {
     return ended;
   }

@@ -21,17 +21,17 @@ final class WatchCounter {
   private long events;
   private long created;
 
-  /** Events so far. */
+  /** The number of events so far. */
   long events() {
     return events;
   }
 
-  /** Watchers so far that the server said it has created. */
+  /** The number of watchers whose creation the server has confirmed. */
   long created() {
     return created;
   }
 
-  /** Takes the next piece. */
+  /** Consumes the next piece of the stream. */
   void add(byte[] bytes, int from, int length) {
     int at = from;
     int end = from + length;

@@ -4,20 +4,19 @@ package io.cairn.benchmarks.load;
 import java.util.Locale;
 
 /**
- * What is asked of a server.
+ * The description of a load.
  *
  * @param operation the kind of request
- * @param connections how many connections, spread over the endpoints
- * @param inFlight how many requests are under way at any time, over all connections
+ * @param connections the number of connections, spread over the endpoints
+ * @param inFlight the number of requests in flight over all connections
  * @param firstKey the number of the first key; keys are numbers of eight digits
- * @param keys how many different keys
+ * @param keys the number of distinct keys
  * @param valueBytes the size of a value
  * @param rangeKeys how many keys a range or page spans
- * @param sequential whether keys are taken one after another instead of at random; ranges then
- *     adjoin each other
- * @param watchers how many watchers of all keys look on
- * @param watchConnections how many connections they share
- * @param compacting whether the server is asked, all the time, to forget what is older than now
+ * @param sequential whether keys are used in order instead of at random; ranges are then adjacent
+ * @param watchers the number of watchers of all keys
+ * @param watchConnections the number of connections that the watchers share
+ * @param compacting whether the server is kept compacting up to its current revision
  */
 public record Workload(
     Operation operation,
@@ -47,7 +46,7 @@ public record Workload(
     SGET("/etcdserverpb.KV/Range"),
     /** Reads the keys of a short range. */
     RANGE("/etcdserverpb.KV/Range"),
-    /** Reads the first keys of everything behind a key. */
+    /** Reads the first keys after a given key. */
     PAGE("/etcdserverpb.KV/Range"),
     /** A transaction with one put. */
     TXN("/etcdserverpb.KV/Txn"),
@@ -73,17 +72,17 @@ public record Workload(
       return path;
     }
 
-    /** Whether it is asked over HTTP/1.1, where a connection carries one request at a time. */
+    /** Whether the operation uses HTTP/1.1, where a connection carries one request at a time. */
     boolean isJson() {
       return path.startsWith("/v3/");
     }
 
-    /** The connections that usually carry so many requests in flight. */
+    /** The default number of connections for this many requests in flight. */
     public int connections(int inFlight) {
       return isJson() ? inFlight : Math.min(CONNECTIONS_USUAL, inFlight);
     }
 
-    /** The name that people use. */
+    /** The name on the command line. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -91,20 +90,23 @@ public record Workload(
 
   /** Checks that there are requests, clients and keys. */
   public Workload {
-    require(connections >= 1 && inFlight >= 1, "connections and requests in flight are at least 1");
-    require(connections <= inFlight, "more connections than requests in flight would be idle");
-    require(firstKey >= 0 && keys >= 1 && rangeKeys >= 1, "keys are counted from 1 on");
-    require((long) firstKey + keys < KEYS_MAX, "keys are numbers below " + KEYS_MAX);
+    require(
+        connections >= 1 && inFlight >= 1, "connections and requests in flight must be at least 1");
+    require(connections <= inFlight, "there must not be more connections than requests in flight");
+    require(
+        firstKey >= 0 && keys >= 1 && rangeKeys >= 1,
+        "the first key must not be negative, and numbers of keys must be at least 1");
+    require((long) firstKey + keys < KEYS_MAX, "key numbers must be below " + KEYS_MAX);
     require(
         operation != Operation.RANGE || rangeKeys <= keys,
-        "a range of " + rangeKeys + " is longer than all of the " + keys + " keys");
-    require(valueBytes >= 0 && watchers >= 0, "sizes and counts are not negative");
+        "a range of " + rangeKeys + " keys exceeds the total of " + keys + " keys");
+    require(valueBytes >= 0 && watchers >= 0, "sizes and counts must not be negative");
     require(
         watchers == 0 || (watchConnections >= 1 && watchConnections <= watchers),
-        "watchers need connections, and each connection a watcher");
+        "watchers need at least one connection, and at most one each");
   }
 
-  /** A load of {@code operation} with everything else as usual. */
+  /** A load of {@code operation} with default values for everything else. */
   public static Workload of(Operation operation, int inFlight, int keys) {
     return new Workload(
         operation,
@@ -120,7 +122,7 @@ public record Workload(
         false);
   }
 
-  /** The same from another first key on. */
+  /** Returns this load with another range of keys. */
   public Workload withKeys(int first, int count) {
     return new Workload(
         operation,
@@ -136,7 +138,7 @@ public record Workload(
         compacting);
   }
 
-  /** The same with values of another size. */
+  /** Returns this load with values of another size. */
   public Workload withValues(int bytes) {
     return new Workload(
         operation,
@@ -152,7 +154,7 @@ public record Workload(
         compacting);
   }
 
-  /** The same with another span of ranges. */
+  /** Returns this load with ranges of another size. */
   public Workload withRange(int span) {
     return new Workload(
         operation,
@@ -168,7 +170,7 @@ public record Workload(
         compacting);
   }
 
-  /** The same with keys one after another. */
+  /** Returns this load with keys used in order. */
   public Workload inSequence() {
     return new Workload(
         operation,
@@ -184,7 +186,7 @@ public record Workload(
         compacting);
   }
 
-  /** The same, asked over one connection and with watchers looking on. */
+  /** Returns this load on one connection, with watchers. */
   public Workload watchedBy(int count, int onConnections) {
     return new Workload(
         operation,
@@ -200,7 +202,7 @@ public record Workload(
         compacting);
   }
 
-  /** The same while the server compacts. */
+  /** Returns this load with concurrent compactions. */
   public Workload whileCompacting() {
     return new Workload(
         operation,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.benchmarks.program;
 
-/** A command line that cannot be understood; the message says what would be. */
+/** Thrown for an invalid command line. The message says what is expected. */
 public final class UsageException extends Exception {
   private static final long serialVersionUID = 1L;
 

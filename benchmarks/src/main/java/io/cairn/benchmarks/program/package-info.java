@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parses the command lines of the module's programs, and writes JSON. Knows nothing of measuring.
- * Start reading at {@link io.cairn.benchmarks.program.CommandLine}.
+ * The parts that the module's programs share: option handling and JSON output. This package knows
+ * nothing about measuring. Start reading at {@link io.cairn.benchmarks.program.Program}.
  */
 @NullMarked
 package io.cairn.benchmarks.program;

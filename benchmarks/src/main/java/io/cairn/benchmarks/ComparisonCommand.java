@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.benchmarks;
+
+import static io.cairn.benchmarks.program.Program.atLeast;
+import static io.cairn.benchmarks.program.Program.within;
+
+import io.cairn.benchmarks.Trial.Settings;
+import io.cairn.benchmarks.load.Workload;
+import io.cairn.benchmarks.program.Program;
+import io.cairn.benchmarks.program.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The options of {@link Comparison}, and the report that it prints. */
+@Command(
+    name = "compare",
+    description = "Measures Cairn and etcd side by side.",
+    sortOptions = false,
+    abbreviateSynopsis = true,
+    footer = {
+      "%nAll rows: " + Row.USUAL,
+      "Rows of a cluster: " + Row.OF_CLUSTERS,
+      "The number after a colon is the number of requests in flight."
+    })
+final class ComparisonCommand implements Callable<Integer> {
+  private static final int MEMBERS_MAX = 9;
+
+  private final List<String> arguments;
+
+  @Option(
+      names = "--cairn",
+      paramLabel = "PROGRAM",
+      description = "Cairn's server (the one in this tree).")
+  String cairnProgram = cairnProgram();
+
+  @Option(
+      names = "--etcd",
+      paramLabel = "PROGRAM",
+      description = "etcd's server, a file or a name on the PATH (etcd).")
+  String etcdProgram = "etcd";
+
+  @Option(
+      names = "--cairn-args",
+      paramLabel = "FLAGS",
+      description = "More flags for Cairn, separated by spaces.")
+  String cairnFlags = "";
+
+  @Option(names = "--etcd-args", paramLabel = "FLAGS", description = "More flags for etcd.")
+  String etcdFlags = "";
+
+  @Option(
+      names = "--backends",
+      paramLabel = "NAME,...",
+      split = Program.COMMA,
+      hideParamSyntax = true,
+      description = "Measure Cairn on each backend, relative to the first.")
+  List<String> backends = List.of();
+
+  @Option(names = "--members", paramLabel = "N", description = "Members of each server (1).")
+  int members = 1;
+
+  @Option(
+      names = "--rows",
+      paramLabel = "ROW,...",
+      split = Program.COMMA,
+      hideParamSyntax = true,
+      description = "The rows to measure (all).")
+  @Nullable List<String> rowNames;
+
+  @Option(names = "--repetitions", paramLabel = "N", description = "Rounds (3).")
+  int repetitions = 3;
+
+  @Option(names = "--starts", paramLabel = "N", description = "Rounds of 'start' to 'stop' (10).")
+  int starts = 10;
+
+  @Option(names = "--seconds", paramLabel = "S", description = "The duration of each load (3).")
+  double seconds = 3;
+
+  @Option(names = "--warm-up", paramLabel = "S", description = "A server's warm-up time (4).")
+  double warmSeconds = 4;
+
+  @Option(names = "--keys", paramLabel = "N", description = "Keys that the loads use (100000).")
+  int keys = 100_000;
+
+  @Option(
+      names = "--many-keys",
+      paramLabel = "N",
+      description = "Keys of 'memory' to 'page' (1000000).")
+  int manyKeys = 1_000_000;
+
+  @Option(
+      names = "--folder",
+      paramLabel = "PATH",
+      description = "The directory for data (the temporary directory).")
+  Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+
+  @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures as JSON.")
+  @Nullable Path jsonFile;
+
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  boolean help;
+
+  /** The report quotes {@code arguments}. */
+  ComparisonCommand(List<String> arguments) {
+    this.arguments = arguments;
+  }
+
+  @Override
+  public Integer call() throws UsageException, IOException, InterruptedException {
+    Contender cairn =
+        contender("cairn", cairnProgram, cairnFlags, "build it: mvn -q -DskipTests package");
+    Contender etcd =
+        contender(
+            "etcd", etcdProgram, etcdFlags, "install Debian's etcd-server, or name the program");
+    if (!Files.isDirectory(folder)) {
+      throw new UsageException("the directory '" + folder + "' does not exist");
+    }
+    String usual = members == 1 ? Row.USUAL : Row.OF_CLUSTERS;
+    List<Row> rows = Row.parse(rowNames != null ? rowNames : List.of(usual.split(",", -1)));
+    List<String> remarks = new ArrayList<>();
+    if (!new SlowDiskTrial().of(rows).isEmpty() && Contender.find("strace").isEmpty()) {
+      remarks.add("'slowdisk', which needs strace (Debian: apt-get install strace)");
+      System.err.println("left out: " + remarks.getLast());
+      rows = rows.stream().filter(row -> row.kind() != Row.Kind.SLOWDISK).toList();
+    }
+    Settings settings =
+        new Settings(
+            atLeast("--seconds", seconds, 0.1),
+            atLeast("--warm-up", warmSeconds, 0.1),
+            within("--keys", keys, 1_000, Workload.KEYS_MAX - 1),
+            within("--many-keys", manyKeys, 10_000, Workload.KEYS_MAX - 1),
+            within("--members", members, 1, MEMBERS_MAX),
+            folder);
+    int rounds = within("--repetitions", repetitions, 1, 1_000);
+    int startRounds = within("--starts", starts, 1, 1_000);
+    Map<String, String> circumstances = new LinkedHashMap<>();
+    circumstances.put("Date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    circumstances.put("Command", "`benchmarks/compare " + String.join(" ", arguments) + "`");
+    circumstances.put("Members of each server", Integer.toString(members));
+    circumstances.put("Machine", Machine.here(folder).line());
+    circumstances.put("Cairn", cairn.version());
+    circumstances.put("etcd", etcd.version());
+    circumstances.put("Load of the machine before", Machine.load());
+    List<Contender> cairns = backends.isEmpty() ? List.of(cairn) : onEach(cairn, backends);
+    Comparison comparison = new Comparison(etcd, cairns, settings);
+    comparison.run(rows, rounds, startRounds);
+    circumstances.put("Load of the machine after", Machine.load());
+    Report report = new Report(circumstances, remarks, comparison.results);
+    System.out.print(
+        backends.isEmpty()
+            ? report.markdown()
+            : report.heading() + comparison.byBackend.markdown());
+    if (jsonFile != null) {
+      Map<String, Object> json = report.json();
+      if (!backends.isEmpty()) {
+        json.put("backends", comparison.byBackend.json());
+      }
+      Program.writeJson(jsonFile, json);
+    }
+    return 0;
+  }
+
+  private static List<Contender> onEach(Contender cairn, List<String> backends)
+      throws UsageException {
+    if (cairn.arguments().contains("--backend")) {
+      throw new UsageException("--backends cannot be combined with --backend in --cairn-args");
+    }
+    List<Contender> all = new ArrayList<>();
+    for (String backend : backends) {
+      List<String> arguments = new ArrayList<>(cairn.arguments());
+      arguments.addAll(List.of("--backend", backend));
+      all.add(new Contender(backend, cairn.program(), List.copyOf(arguments)));
+    }
+    return all;
+  }
+
+  private static String cairnProgram() {
+    // The launcher script passes its location, so that it can be called from any directory.
+    return System.getProperty("io.cairn.benchmarks.cairn", "distribution/target/cairn/bin/cairn");
+  }
+
+  private static Contender contender(String name, String program, String flags, String remedy)
+      throws UsageException {
+    Path file =
+        Contender.find(program)
+            .orElseThrow(
+                () -> new UsageException("cannot find the program '" + program + "'; " + remedy));
+    return new Contender(
+        name, file, flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+", -1)));
+  }
+}
