@@ -15,7 +15,7 @@
   <artifactId>cairn-cli</artifactId>
 
   <name>Cairn command line</name>
-  <description>The tools for a terminal; for now cairnutl, which works on files of a stopped member.</description>
+  <description>cairnutl, the command-line tool for backups, certificates and the files of a stopped member.</description>
 
   <properties>
     <java.module.name>io.cairn.cli</java.module.name>

@@ -3,7 +3,6 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dcairn.chaos.seconds=600} for the long run, {@code -Dcairn.seed=n} for the same
  * misfortunes in the same order again, {@code -Dcairn.chaos.flags="..."} for other flags.
  */
-@Concurrent
 final class ChaosIT {
   private static final int SECONDS = Integer.getInteger("cairn.chaos.seconds", 20);
   private static final int SECONDS_OF_FIVE = Integer.getInteger("cairn.chaos.seconds", 10);

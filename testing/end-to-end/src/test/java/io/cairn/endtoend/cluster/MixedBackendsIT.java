@@ -4,7 +4,6 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster with all storage backends, which store the same content. */
-@Concurrent
 final class MixedBackendsIT {
   private static final List<String> BACKENDS = List.of("rocksdb", "lmdb", "sqlite", "memory");
   private static final int CLIENTS = 6;
