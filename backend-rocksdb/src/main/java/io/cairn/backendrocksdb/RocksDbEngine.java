@@ -4,8 +4,8 @@ package io.cairn.backendrocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;
-import io.cairn.spi.storage.Pins;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
@@ -24,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
@@ -35,8 +34,6 @@ import org.rocksdb.WriteBatch;
 final class RocksDbEngine implements StorageEngine {
   /** Above every key, since keys have at most 255 bytes: the upper bound of an open-ended range. */
   private static final byte[] ABOVE_ALL_KEYS = new byte[StorageOptions.KEY_BYTES_MAX + 1];
-
-  private static final String CLOSED = "the engine is closed";
 
   /** A batch that has grown beyond this is not kept for the next commit. */
   private static final long BATCH_KEPT_BYTES_MAX = 16 << 20;
@@ -58,22 +55,13 @@ final class RocksDbEngine implements StorageEngine {
   private final RocksDB database;
   private final List<ColumnFamilyHandle> allFamilies;
   private final Map<Table, ColumnFamilyHandle> families;
-  private final Pins pins = new Pins(this::free);
-
-  /** Held by commit, barrier and close: close waits for them (S11). */
-  private final ReentrantLock writing = new ReentrantLock();
+  private final EngineLifecycle lifecycle = new EngineLifecycle(this::free);
 
   /** Held by reclaim, and awaited by close. */
   private final ReentrantLock reclaiming = new ReentrantLock();
 
-  /** Guarded by {@link #writing}. */
+  /** Guarded by the write lock. */
   private WriteBatch batch = new WriteBatch();
-
-  /**
-   * The reason why all work is refused, or null. Written under {@link #writing}, read by any
-   * thread.
-   */
-  private volatile @Nullable String refusal;
 
   private RocksDbEngine(
       Path directory,
@@ -142,37 +130,24 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public StorageView view() {
-    pin();
-    try {
-      return new RocksDbView(this, database);
-    } catch (RuntimeException | Error e) {
-      unpin();
-      throw e;
-    }
+    return lifecycle.view(() -> new RocksDbView(this, database));
   }
 
   @Override
   public void commit(List<Mutation> mutations) {
-    writing.lock();
+    lifecycle.write("commit", () -> apply(mutations));
+  }
+
+  private void apply(List<Mutation> mutations) {
     try {
-      requireUsable();
-      boolean written = false;
-      try {
-        for (Mutation mutation : mutations) {
-          add(mutation);
-        }
-        database.write(settings.writes, batch);
-        written = true;
-      } catch (RocksDBException e) {
-        throw RocksDbFailures.of("commit", directory, e);
-      } finally {
-        if (!written) {
-          refusal = "an earlier commit failed; reopen the engine";
-        }
-        clearBatch();
+      for (Mutation mutation : mutations) {
+        add(mutation);
       }
+      database.write(settings.writes, batch);
+    } catch (RocksDBException e) {
+      throw RocksDbFailures.of("commit", directory, e);
     } finally {
-      writing.unlock();
+      clearBatch();
     }
   }
 
@@ -206,22 +181,10 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public void barrier() {
-    writing.lock();
     try {
-      requireUsable();
-      boolean flushed = false;
-      try {
-        flush();
-        flushed = true;
-      } catch (RocksDBException e) {
-        throw RocksDbFailures.of("make commits durable", directory, e);
-      } finally {
-        if (!flushed) {
-          refusal = "an earlier barrier failed; reopen the engine";
-        }
-      }
-    } finally {
-      writing.unlock();
+      lifecycle.write("barrier", this::flush);
+    } catch (RocksDBException e) {
+      throw RocksDbFailures.of("make commits durable", directory, e);
     }
   }
 
@@ -245,7 +208,7 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public StorageSize size() {
-    pin();
+    lifecycle.pin();
     try {
       long memory = database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
       long files = database.getAggregatedLongProperty("rocksdb.total-sst-files-size");
@@ -254,7 +217,7 @@ final class RocksDbEngine implements StorageEngine {
     } catch (RocksDBException e) {
       throw RocksDbFailures.of("determine the size", directory, e);
     } finally {
-      unpin();
+      lifecycle.unpin();
     }
   }
 
@@ -266,22 +229,22 @@ final class RocksDbEngine implements StorageEngine {
   public void reclaim() {
     reclaiming.lock();
     try {
-      pin();
+      lifecycle.pin();
       try {
         long live = database.getAggregatedLongProperty("rocksdb.estimate-live-data-size");
         requireRoom(live, Files.getFileStore(directory).getUsableSpace(), directory);
         for (ColumnFamilyHandle family : allFamilies) {
-          requireUsable(); // The engine may have been closed meanwhile.
+          lifecycle.requireUsable(); // The engine may have been closed meanwhile.
           database.compactRange(family, null, null, settings.merges);
         }
       } catch (RocksDBException e) {
-        requireUsable(); // A merge cancelled by close is not a failure.
+        lifecycle.requireUsable(); // A merge cancelled by close is not a failure.
         throw RocksDbFailures.of("reclaim space", directory, e);
       } catch (IOException e) {
         throw new StorageException.Failed(
             "cannot determine the free space of '" + directory + "'", e);
       } finally {
-        unpin();
+        lifecycle.unpin();
       }
     } finally {
       reclaiming.unlock();
@@ -306,15 +269,10 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public void close() {
-    writing.lock();
-    try {
-      if (CLOSED.equals(refusal)) {
-        return;
-      }
-      refusal = CLOSED;
-    } finally {
-      writing.unlock();
-    }
+    lifecycle.close(this::stopWork);
+  }
+
+  private void stopWork() {
     settings.merges.setCanceled(true);
     reclaiming.lock();
     try {
@@ -322,7 +280,6 @@ final class RocksDbEngine implements StorageEngine {
     } finally {
       reclaiming.unlock();
     }
-    unpin();
   }
 
   Path directory() {
@@ -339,21 +296,7 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   void unpin() {
-    pins.unpin();
-  }
-
-  private void pin() {
-    requireUsable();
-    if (!pins.pin()) {
-      throw new StorageException.Refused(CLOSED);
-    }
-  }
-
-  private void requireUsable() {
-    String why = refusal;
-    if (why != null) {
-      throw new StorageException.Refused(why);
-    }
+    lifecycle.unpin();
   }
 
   /** Runs once, when the engine is closed and no view is left. */

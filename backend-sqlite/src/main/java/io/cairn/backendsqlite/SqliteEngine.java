@@ -2,10 +2,9 @@
 package io.cairn.backendsqlite;
 
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;
-import io.cairn.spi.storage.Pins;
 import io.cairn.spi.storage.StorageEngine;
-import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
@@ -14,13 +13,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** A file with a SQL table per table. */
 final class SqliteEngine implements StorageEngine {
-  private static final String CLOSED = "the engine is closed";
-
   /** How many pages one step of reclaiming moves, during which there are no commits. */
   private static final int PAGES_RECLAIMED_AT_ONCE = 64;
 
@@ -30,27 +26,16 @@ final class SqliteEngine implements StorageEngine {
   private final SqliteWriter writer;
   private final Readers readers;
   private final Checkpoints checkpoints;
-  private final Pins pins = new Pins(this::release);
-
-  /**
-   * Held by commit, barrier, close and each step of reclaiming: close waits for them (S11). Fair,
-   * so that commits can run between the steps.
-   */
-  private final ReentrantLock writes = new ReentrantLock(true);
+  private final EngineLifecycle lifecycle = new EngineLifecycle(this::release);
 
   /**
    * Whether commits may not be durable yet; true at first, because an earlier process may have left
-   * some. Guarded by {@link #writes}.
+   * some. Guarded by the write lock.
    */
   private boolean unsynced = true;
 
-  /** Guarded by {@link #writes}. */
+  /** Guarded by the write lock. */
   private long barriers;
-
-  /**
-   * The reason why all work is refused, or null. Written under {@link #writes}, read by any thread.
-   */
-  private volatile @Nullable String refusal;
 
   private SqliteEngine(
       SqliteFile file, List<Table> tables, Session writing, Checkpoints checkpoints) {
@@ -94,75 +79,40 @@ final class SqliteEngine implements StorageEngine {
 
   @Override
   public StorageView view() {
-    pin();
     try {
-      return new SqliteView(this);
+      return lifecycle.view(() -> new SqliteView(this));
     } catch (SQLException e) {
-      unpin();
       throw SqliteFailures.of("open a view", directory(), e);
-    } catch (RuntimeException | Error e) {
-      unpin();
-      throw e;
     }
   }
 
   @Override
   public void commit(List<Mutation> mutations) {
-    writes.lock();
     try {
-      requireUsable();
-      boolean written = false;
-      try {
-        checkpoints.requireWorking();
-        unsynced = true;
-        writing.run("BEGIN IMMEDIATE");
-        writer.apply(mutations);
-        writing.run("COMMIT");
-        checkpoints.committed(writing);
-        written = true;
-      } catch (SQLException e) {
-        throw SqliteFailures.of("commit", directory(), e);
-      } finally {
-        if (!written) {
-          refuse("an earlier commit failed; reopen the engine");
-        }
-      }
-    } finally {
-      writes.unlock();
+      lifecycle.write("commit", () -> apply(mutations));
+    } catch (SQLException e) {
+      throw SqliteFailures.of("commit", directory(), e);
     }
   }
 
-  /** A small commit that is synced, which syncs everything before it in SQLite's log too. */
-  @Override
-  public void barrier() {
-    writes.lock();
+  private void apply(List<Mutation> mutations) throws SQLException {
+    boolean written = false;
     try {
-      requireUsable();
-      boolean synced = false;
-      try {
-        checkpoints.requireWorking();
-        if (unsynced) {
-          writing.run("PRAGMA synchronous=FULL");
-          writing.runOnce("PRAGMA user_version=" + (int) ++barriers);
-          writing.run("PRAGMA synchronous=NORMAL");
-          unsynced = false;
-        }
-        synced = true;
-      } catch (SQLException e) {
-        throw SqliteFailures.of("make commits durable", directory(), e);
-      } finally {
-        if (!synced) {
-          refuse("an earlier barrier failed; reopen the engine");
-        }
-      }
+      checkpoints.requireWorking();
+      unsynced = true;
+      writing.run("BEGIN IMMEDIATE");
+      writer.apply(mutations);
+      writing.run("COMMIT");
+      checkpoints.committed(writing);
+      written = true;
     } finally {
-      writes.unlock();
+      if (!written) {
+        rollBack();
+      }
     }
   }
 
-  /** Refuses all work from now on, and rolls back a failed batch. */
-  private void refuse(String why) {
-    refusal = why;
+  private void rollBack() {
     writer.forget();
     try {
       writing.run("ROLLBACK");
@@ -173,8 +123,28 @@ final class SqliteEngine implements StorageEngine {
   }
 
   @Override
+  public void barrier() {
+    try {
+      lifecycle.write("barrier", this::sync);
+    } catch (SQLException e) {
+      throw SqliteFailures.of("make commits durable", directory(), e);
+    }
+  }
+
+  /** Makes a small synced commit, which also syncs everything before it in SQLite's log. */
+  private void sync() throws SQLException {
+    checkpoints.requireWorking();
+    if (unsynced) {
+      writing.run("PRAGMA synchronous=FULL");
+      writing.runOnce("PRAGMA user_version=" + (int) ++barriers);
+      writing.run("PRAGMA synchronous=NORMAL");
+      unsynced = false;
+    }
+  }
+
+  @Override
   public StorageSize size() {
-    pin();
+    lifecycle.pin();
     try {
       Session session = readers.begin();
       long[] pages;
@@ -194,7 +164,7 @@ final class SqliteEngine implements StorageEngine {
     } catch (IOException e) {
       throw SqliteFailures.of("determine the size", directory(), e);
     } finally {
-      unpin();
+      lifecycle.unpin();
     }
   }
 
@@ -204,7 +174,7 @@ final class SqliteEngine implements StorageEngine {
    */
   @Override
   public void reclaim() {
-    pin();
+    lifecycle.pin();
     try {
       long free = freePages();
       // Pages that are freed meanwhile are left for the next call, so this ends.
@@ -212,61 +182,49 @@ final class SqliteEngine implements StorageEngine {
         reclaimSome();
       }
       checkpoints.checkpoint();
-      writes.lock();
+      lifecycle.lock();
       try {
-        requireUsable();
         checkpoints.truncate();
       } finally {
-        writes.unlock();
+        lifecycle.unlock();
       }
     } catch (SQLException e) {
       throw SqliteFailures.of("reclaim space", directory(), e);
     } finally {
-      unpin();
+      lifecycle.unpin();
     }
   }
 
   private long freePages() throws SQLException {
-    writes.lock();
+    lifecycle.lock();
     try {
-      requireUsable();
       return writing.numbers("PRAGMA freelist_count", 1)[0];
     } finally {
-      writes.unlock();
+      lifecycle.unlock();
     }
   }
 
   private void reclaimSome() throws SQLException {
-    writes.lock();
+    lifecycle.lock();
     try {
-      requireUsable();
       checkpoints.requireWorking();
       unsynced = true;
       writing.runOnce("PRAGMA incremental_vacuum(" + PAGES_RECLAIMED_AT_ONCE + ")");
       checkpoints.committed(writing);
     } finally {
-      writes.unlock();
+      lifecycle.unlock();
     }
   }
 
   @Override
   public void close() {
-    writes.lock();
     try {
-      if (CLOSED.equals(refusal)) {
-        return;
-      }
-      refusal = CLOSED;
-    } finally {
-      writes.unlock();
-    }
-    try {
-      checkpoints.close();
-      writing.close();
+      lifecycle.close(() -> {
+        checkpoints.close();
+        writing.close();
+      });
     } catch (SQLException e) {
       throw SqliteFailures.of("close the store", directory(), e);
-    } finally {
-      unpin();
     }
   }
 
@@ -286,21 +244,7 @@ final class SqliteEngine implements StorageEngine {
   }
 
   void unpin() {
-    pins.unpin();
-  }
-
-  private void pin() {
-    requireUsable();
-    if (!pins.pin()) {
-      throw new StorageException.Refused(CLOSED);
-    }
-  }
-
-  private void requireUsable() {
-    String why = refusal;
-    if (why != null) {
-      throw new StorageException.Refused(why);
-    }
+    lifecycle.unpin();
   }
 
   /** Runs once, when the engine is closed and no view is left. */

@@ -28,7 +28,7 @@ public final class Seeds {
       return Stream.of(Long.decode(replayed));
     }
     SplittableRandom random = new SplittableRandom(BASE);
-    // Not negative, so that a seed is easily copied and never looks like an option.
+    // Seeds are not negative, so that they are easy to copy and never look like an option.
     return random.longs(Integer.getInteger("cairn.seeds", DRAWN), 0, Long.MAX_VALUE).boxed();
   }
 

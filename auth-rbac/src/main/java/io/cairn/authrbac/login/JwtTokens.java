@@ -7,6 +7,7 @@ import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
 import io.cairn.spi.auth.PasswordCheck.Account;
+import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
@@ -56,8 +57,7 @@ final class JwtTokens implements Tokens {
     this.time = time;
     this.verifier =
         new TokenVerifier<>(
-            new FairQueue<>(
-                new io.cairn.spi.environment.LazyLane(scheduler, "tokens"), time, bytesMax / 3),
+            new FairQueue<>(new LazyLane(scheduler, "tokens"), time, bytesMax / 3),
             time::wallMillis,
             bytesMax - bytesMax / 3);
   }

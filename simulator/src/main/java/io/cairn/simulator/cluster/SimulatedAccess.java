@@ -19,7 +19,7 @@ import jakarta.inject.Singleton;
 @Singleton
 @Component(modules = RbacBindings.class)
 interface SimulatedAccess {
-  /** The cheapest hashes: there is nothing to protect. */
+  /** Uses the cheapest password hashes, because there is nothing to protect. */
   LoginOptions OPTIONS =
       new LoginOptions(
           new LoginOptions.TokenKind.Simple(),
@@ -35,7 +35,7 @@ interface SimulatedAccess {
         .create(OPTIONS, life, life, life, new SecretSource(rng::next));
   }
 
-  /** Builds it. */
+  /** Creates the component. */
   @Component.Factory
   interface Factory {
     SimulatedAccess create(

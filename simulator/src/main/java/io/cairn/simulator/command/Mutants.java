@@ -26,12 +26,12 @@ import javax.tools.ToolProvider;
  * folder that precedes the class path of a separate process.
  */
 final class Mutants {
-  /** Bugs that need at most so many seeds are tried in normal runs. */
+  /** Bugs that need at most this many seeds are tried in normal runs. */
   private static final int CHEAP_SEEDS = 500;
 
   /**
-   * Of those, only the ones that were found quickly before. The run waits for them, and any change
-   * of the code changes the course of each seed, so a bug that few seeds find could be missed.
+   * Normal runs try only bugs that were found within this many seeds before. Any code change alters
+   * the course of each seed, so a bug that few seeds find could be missed.
    */
   private static final int QUICK_SEEDS = 3;
 
@@ -57,10 +57,10 @@ final class Mutants {
   }
 
   /**
-   * Plants bugs.
+   * Plants bugs and checks that each is found.
    *
-   * @param names prefixes of names, each over one range of seeds; {@code --all} for all bugs over
-   *     three ranges; empty for the canary and two others
+   * @param names name prefixes of the bugs to try over one range of seeds; {@code --all} for all
+   *     bugs over three ranges; empty for the canary and two others
    */
   int run(List<String> names) throws IOException, InterruptedException {
     boolean all = names.contains("--all");
@@ -117,7 +117,7 @@ final class Mutants {
     return chosen;
   }
 
-  /** The commit of the sources, or nothing if there is none. */
+  /** The commit of the sources, or an empty string if there is none. */
   private String commit() throws IOException {
     Path git = root.resolve(".git");
     if (Files.isRegularFile(git)) {
@@ -146,7 +146,9 @@ final class Mutants {
         return at;
       }
     }
-    throw new IllegalArgumentException("mutants need the sources: no folder '.mvn' here or above");
+    throw new IllegalArgumentException(
+        "mutants need the sources, but there is no directory '.mvn' here or in a parent "
+            + "directory");
   }
 
   private List<Mutant> readAll() throws IOException {
@@ -159,7 +161,7 @@ final class Mutants {
       List<String> lines = Files.readAllLines(file);
       int seeds = number(lines, "seeds ");
       if (seeds == 0) {
-        throw new IllegalArgumentException(file + " does not say 'seeds'");
+        throw new IllegalArgumentException(file + " has no line 'seeds'");
       }
       mutants.add(
           new Mutant(
@@ -171,7 +173,7 @@ final class Mutants {
     return mutants;
   }
 
-  /** The number in the line with this beginning, or 0. */
+  /** The number in the line with this prefix, or 0. */
   private static int number(List<String> lines, String beginning) {
     return lines.stream()
         .filter(line -> line.startsWith(beginning))
@@ -180,7 +182,7 @@ final class Mutants {
         .orElse(0);
   }
 
-  /** The changed sources, compiled. */
+  /** Compiles the patched sources. */
   private Path compile(Mutant mutant) throws IOException {
     Path folder = root.resolve("simulator/target/mutants").resolve(mutant.name());
     Path sources = folder.resolve("sources");
@@ -215,7 +217,7 @@ final class Mutants {
     return classes;
   }
 
-  /** The texts of the files that a patch changes, by path. */
+  /** Returns the patched content of each file that a patch changes, by path. */
   private Map<String, String> apply(Mutant mutant) throws IOException {
     Map<String, String> texts = new TreeMap<>();
     String path = "";
@@ -266,7 +268,7 @@ final class Mutants {
               + mutant.name()
               + "' does not fit '"
               + path
-              + "' in exactly one place; bring it up to date");
+              + "' in exactly one place; update the patch");
     }
     return text.substring(0, at) + String.join("\n", after) + text.substring(at + from.length());
   }

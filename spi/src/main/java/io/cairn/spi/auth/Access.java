@@ -11,7 +11,7 @@ public sealed interface Access {
   /** Write the keys of a range. */
   record Write(KeyRange range) implements Access {}
 
-  /** Do what every authenticated caller may do. */
+  /** Any operation that every authenticated caller may perform. */
   record Known() implements Access {}
 
   /** Administer the cluster. */

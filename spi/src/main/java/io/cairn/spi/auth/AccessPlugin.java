@@ -5,7 +5,10 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 
-/** A plugin of the kind {@code AUTH}. A server has at most one; without one, all is permitted. */
+/**
+ * A plugin of the kind {@code AUTH}. A server has at most one; without one, everything is
+ * permitted.
+ */
 @ThreadSafe
 public interface AccessPlugin extends Plugin {
   /** The two parts of access control. */

@@ -27,7 +27,7 @@ import java.security.NoSuchAlgorithmException;
  * then begin with {@code U} or {@code R}. The values hold the whole name.
  */
 public final class AccessTable {
-  /** The table. */
+  /** The table of users and roles. */
   public static final Table TABLE = new Table("auth", KeyOrder.ANY);
 
   /** The key of the row that says whether access control is on. */

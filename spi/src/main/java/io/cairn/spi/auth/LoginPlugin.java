@@ -6,7 +6,7 @@ import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import java.util.Optional;
 
-/** A plugin of the kind {@code LOGIN}. All login plugins of a server run side by side. */
+/** A plugin of the kind {@code LOGIN}. All login plugins of a server are active together. */
 @ThreadSafe
 public interface LoginPlugin extends Plugin {
   /** Creates the check; empty if this plugin's options switch it off. */

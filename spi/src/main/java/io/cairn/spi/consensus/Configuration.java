@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The members of the cluster, as consensus knows them.
  *
- * @param voters the ids of the members that vote, ascending as unsigned numbers
- * @param learners the ids of the members without a vote, in the same order
+ * @param voters the IDs of the members that vote, ascending as unsigned numbers
+ * @param learners the IDs of the members without a vote, in the same order
  */
 public record Configuration(List<Long> voters, List<Long> learners) {
   /** No members. */

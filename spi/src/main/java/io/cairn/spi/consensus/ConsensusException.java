@@ -7,7 +7,7 @@ public final class ConsensusException extends RuntimeException {
 
   /** The kinds of failures. */
   public enum Kind {
-    /** The leader changed while a read waited. */
+    /** The leader changed while a read was waiting. */
     LEADER_CHANGED,
     /** The request timeout passed. */
     TIMED_OUT,
@@ -21,7 +21,7 @@ public final class ConsensusException extends RuntimeException {
 
   private final Kind kind;
 
-  /** Creates a failure; the message says what was wanted, what was found and what would help. */
+  /** Creates a failure; the message says what was expected, what was found and what to do. */
   public ConsensusException(Kind kind, String message) {
     super(message);
     this.kind = kind;

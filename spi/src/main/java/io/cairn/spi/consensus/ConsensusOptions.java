@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * The options of a consensus engine.
  *
- * @param clusterId the cluster's id, which is in its handshakes and files
- * @param memberId this member's id
+ * @param clusterId the cluster ID, which handshakes and files contain
+ * @param memberId this member's ID
  * @param incarnation a random number drawn when the member's data directory was created
  * @param boot how often the member has been started
- * @param bootstrap the founding members of a new cluster, each as the change that adds it; empty
+ * @param bootstrap the initial members of a new cluster, each as the change that adds it; empty
  *     when the directory already has a log or the member joins a running cluster
  * @param heartbeatMillis the length of a tick
  * @param electionMillis how long a follower waits for a leader
@@ -23,10 +23,11 @@ import java.util.List;
  *     rate; the server never asks for it, and Cairn's own engine always confirms reads
  * @param snapshotBytesPerSecondMax how fast a snapshot is sent to another member; 0 for no limit
  * @param goesOnAlone whether the member removes all others from its configuration and continues
- *     alone with everything in its log; for clusters that have lost their majority permanently
+ *     alone with everything in its log; this is {@code --force-new-cluster}, for clusters that have
+ *     lost their majority permanently
  * @param hastensFirstElection whether a member that has started and reaches a majority shortens its
- *     first election timeout to the time that a leader needs to be heard; not with {@code
- *     leaderLeaseReads}
+ *     first election timeout to about two heartbeats; this is {@code
+ *     --initial-election-tick-advance}, and must not be combined with {@code leaderLeaseReads}
  */
 public record ConsensusOptions(
     long clusterId,

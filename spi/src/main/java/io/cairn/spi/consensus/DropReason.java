@@ -16,8 +16,8 @@ public enum DropReason {
   /** The engine has stopped. */
   STOPPED,
   /**
-   * It was not applied before the request timeout, and may be applied later: the outcome is
-   * unknown.
+   * The proposal was not applied before the request timeout. It may still be applied, so its
+   * outcome is unknown.
    */
   TIMED_OUT
 }

@@ -9,6 +9,6 @@ package io.cairn.spi.consensus;
  * @param self whether this member leads
  */
 public record Leadership(long term, long leader, boolean self) {
-  /** Before anything is known. */
+  /** The value before any term or leader is known. */
   public static final Leadership NONE = new Leadership(0, 0, false);
 }

@@ -32,7 +32,7 @@ public interface SnapshotSource extends AutoCloseable {
    */
   AppliedPoint point();
 
-  /** Releases its resources; may be called before the last part. */
+  /** Releases the source's resources. It may be called before the last part. */
   @Override
   void close();
 }

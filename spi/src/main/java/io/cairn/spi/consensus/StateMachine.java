@@ -10,8 +10,8 @@ import java.util.List;
  *
  * <p><b>Threads.</b> The apply lane, except {@link #durableIndex}, which any thread may call, and
  * snapshots, which have a separate lane. <b>Blocking.</b> Applying may wait when unflushed state
- * has reached its bound. <b>Failure.</b> Applying must handle every entry: any exception ends the
- * process.
+ * has reached its bound. <b>Failure.</b> Applying must handle every entry: any exception terminates
+ * the process.
  */
 @OnLane("apply")
 public interface StateMachine {

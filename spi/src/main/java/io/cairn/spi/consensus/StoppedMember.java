@@ -9,21 +9,21 @@ import java.io.IOException;
  * Inspects the data directory of a member that is not running, on behalf of a consensus engine.
  *
  * <p>A server calls it before it creates the engine. Without an implementation, the server assumes
- * the worst.
+ * that the member has met others.
  */
 @ThreadSafe
 @FunctionalInterface
 public interface StoppedMember {
   /**
-   * Whether the member whose data directory {@code disk} holds has met other members, which then
-   * rely on the entries that its log has acknowledged.
+   * Whether the member with the data directory {@code disk} has met other members. If it has, they
+   * rely on the entries that it has acknowledged.
    */
   boolean hasMetOthers(Disk disk) throws IOException;
 
   /**
-   * Whether the data directory that {@code disk} holds has a log, even an empty one. The server
-   * asks this only about a member that has run, and refuses to start it without a log. The default
-   * leaves that check to the engine.
+   * Whether the data directory {@code disk} has a log, even an empty one. The server asks this only
+   * about a member that has run, and refuses to start it without a log. The default leaves that
+   * check to the engine.
    */
   default boolean hasLog(Disk disk) throws IOException {
     return true;
@@ -31,8 +31,8 @@ public interface StoppedMember {
 
   /**
    * Whether a file in the log directory belongs to the engine. An operator may have chosen a
-   * directory that contains other files. Those are kept when a member that has promised nothing to
-   * its peers starts afresh.
+   * directory that contains other files. Those are kept when a member that has acknowledged nothing
+   * to its peers starts again with an empty log.
    *
    * @param name the file's name in that directory
    */

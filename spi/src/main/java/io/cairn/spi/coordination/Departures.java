@@ -41,11 +41,14 @@ final class Departures {
 
   private final BiFunction<Caller, TxnRequest, CompletionStage<TxnResult>> txn;
 
-  // These are guarded by this.
+  // These fields are guarded by this.
   private final SequencedMap<Bytes, Departure> queue = new LinkedHashMap<>();
   private final Map<Bytes, Departure> inFlight = new LinkedHashMap<>();
 
-  /** Exceeds the size of the map if calls with the same lease have stopped waiting together. */
+  /**
+   * This count exceeds the size of the map if several calls with the same lease have stopped
+   * waiting together.
+   */
   private int inFlightCount;
 
   Departures(BiFunction<Caller, TxnRequest, CompletionStage<TxnResult>> txn) {

@@ -10,7 +10,7 @@ package io.cairn.spi.environment;
 public interface EventLog {
   /** The severity of an event. */
   enum Level {
-    /** For developers. */
+    /** Detail for developers. */
     DEBUG,
     /** Normal operation. */
     INFO,
@@ -18,7 +18,7 @@ public interface EventLog {
     WARN,
     /** Something an operator has to act on. */
     ERROR,
-    /** The reason why the process ends. */
+    /** The reason why the process exits. */
     FATAL
   }
 

@@ -22,7 +22,8 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
 
   private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
 
-  // Saves production the look-up. Only a thread that has set this flag needs to see it.
+  // Spares production the thread-local look-up. Only a thread that has set this flag needs to see
+  // it.
   private static boolean isUsed;
 
   /** Checks the ranges. */

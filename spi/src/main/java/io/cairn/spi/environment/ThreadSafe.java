@@ -7,7 +7,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The type may be used by any number of threads at once, as its documentation says in detail. */
+/** Marks a type that any number of threads may use at once. Its documentation gives the details. */
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)

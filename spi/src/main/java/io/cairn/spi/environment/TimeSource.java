@@ -4,12 +4,12 @@ package io.cairn.spi.environment;
 /** Time as a member sees it (X1). */
 @ThreadSafe
 public interface TimeSource {
-  /** Nanoseconds since an arbitrary origin; never goes back. */
+  /** Nanoseconds since an arbitrary origin; the value never decreases. */
   long nanos();
 
   /**
-   * The machine's wall clock in milliseconds since 1970; for display and for generating ids, never
-   * for decisions.
+   * The machine's wall clock in milliseconds since 1970. It is for display and for generating IDs,
+   * never for decisions.
    */
   long wallMillis();
 }

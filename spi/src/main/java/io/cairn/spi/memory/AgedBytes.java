@@ -2,7 +2,7 @@
 package io.cairn.spi.memory;
 
 /**
- * A sum of bytes that knows how long they have been held, in constant time and space.
+ * Tracks a number of bytes and how long they have been held, in constant time and space.
  *
  * <p>Time is divided into periods of {@link #FULL_WEIGHT_TICKS}. Only the bytes of the current and
  * the previous period keep their ages, because all older ones have their full weight. Not
@@ -24,8 +24,8 @@ final class AgedBytes {
     long bytes;
 
     /**
-     * The sum of bytes times their first tick. It may overflow, but the ages derived from it do
-     * not.
+     * The sum, over all bytes, of the tick at which each was added. It may overflow, but the ages
+     * derived from it do not.
      */
     long byteTicks;
 
@@ -39,8 +39,8 @@ final class AgedBytes {
   }
 
   /**
-   * Adds {@code change} bytes, or removes them if it is negative, that date from {@code
-   * sinceNanos}.
+   * Adds {@code change} bytes that have been held since {@code sinceNanos}. A negative change
+   * removes them.
    */
   void add(long change, long sinceNanos) {
     long tick = sinceNanos >> TICK_SHIFT;
@@ -53,7 +53,7 @@ final class AgedBytes {
     }
   }
 
-  /** The sum in which each byte counts from 1/64, when it is new, to 1. */
+  /** The weighted sum. The weight of a byte grows with its age, from 1/64 to 1. */
   long weight(long nowNanos) {
     long tick = nowNanos >> TICK_SHIFT;
     var _ = advanceTo(tick);

@@ -165,16 +165,18 @@ public final class ClientMemory implements MetricSource {
 
   @Override
   public void collect(MetricSink sink) {
-    sink.gauge("cairn_client_memory_bytes", "The memory that client connections hold.")
-        .add(usedBytes());
-    sink.gauge("cairn_client_memory_limit_bytes", "The limit of that memory.").add(capacity);
+    sink.gauge("cairn_client_memory_bytes", "Memory held by client connections.").add(usedBytes());
+    sink.gauge(
+            "cairn_client_memory_limit_bytes",
+            "The limit on the memory held by client connections.")
+        .add(capacity);
     sink.counter(
             "cairn_client_memory_refusals_total",
-            "The times that a connection was refused memory because of that limit.")
+            "Allocations refused because client connections reached their memory limit.")
         .add(refusals.get());
     sink.counter(
             "cairn_client_memory_evictions_total",
-            "The client connections that were closed because of that limit.")
+            "Client connections closed because client connections reached their memory " + "limit.")
         .add(evictions.get());
   }
 
@@ -225,7 +227,7 @@ public final class ClientMemory implements MetricSource {
 
   /** Applies the policy after reservations have changed. */
   void settle() {
-    // Other threads go on charging during an eviction, and leave the next one to this thread.
+    // Other threads keep charging during an eviction, and leave the next eviction to this thread.
     boolean hasEvicted = true;
     while (hasEvicted && staying.get() > capacity && isEvicting.compareAndSet(false, true)) {
       try {

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class MemoryAccount implements AutoCloseable {
-  /** An account that counts nothing and refuses nothing, for connections that are not clients'. */
+  /**
+   * An account that counts nothing and refuses nothing, for connections that do not belong to
+   * clients.
+   */
   public static final MemoryAccount UNLIMITED = new MemoryAccount(null, "", 0, () -> {});
 
   /** An idle account keeps this reservation, which is enough for one small request. */

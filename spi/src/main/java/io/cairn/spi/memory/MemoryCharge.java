@@ -4,7 +4,7 @@ package io.cairn.spi.memory;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * The size of one thing that is kept for a client, as a part of its {@link MemoryAccount}.
+ * The memory of one object that is kept for a client, as part of its {@link MemoryAccount}.
  *
  * <p>Use {@link #tryAdd} or {@link #trySet} before allocating something that can be refused. Use
  * {@link #add} or {@link #set} for memory that is already allocated, and to release memory. These

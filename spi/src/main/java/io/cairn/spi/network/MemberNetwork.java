@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** A peer network that a server starts and stops. One thread calls these methods, in order. */
+/**
+ * A peer network that a server starts and stops. One thread calls these methods, in the order of
+ * their declaration.
+ */
 @ThreadSafe
 public interface MemberNetwork extends PeerNetwork {
   /**

@@ -21,7 +21,7 @@ public interface Settings {
   /** Whether the operator has set this option. */
   boolean isGiven(String name);
 
-  /** Whether the values come from a configuration file, in which etcd accepts more. */
+  /** Whether the values come from a configuration file, where etcd is more lenient. */
   boolean isFromFile();
 
   /** The value of an option of any type. */
@@ -66,6 +66,6 @@ public interface Settings {
   /** The member's data directory, which may not exist yet. */
   Path dataDirectory();
 
-  /** Has the server log a warning with one field. Call it from {@link Plugin#check}. */
+  /** Makes the server log a warning with one field. Call it from {@link Plugin#check}. */
   void warn(String message, String field, String value);
 }

@@ -20,7 +20,7 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Full extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message says where. */
+    /** The message names the file or directory. */
     public Full(String message, Throwable cause) {
       super(message, cause);
     }
@@ -30,12 +30,12 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Damaged extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message says where. */
+    /** The message names the file or table. */
     public Damaged(String message) {
       super(message);
     }
 
-    /** The message says where, and includes the engine's message. */
+    /** The message names the file or table, and includes the engine's message. */
     public Damaged(String message, Throwable cause) {
       super(message, cause);
     }
@@ -60,7 +60,7 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Refused extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message says which one. */
+    /** The message says what is closed, or what has failed. */
     public Refused(String message) {
       super(message);
     }

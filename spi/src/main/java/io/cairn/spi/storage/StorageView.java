@@ -20,7 +20,7 @@ public interface StorageView extends AutoCloseable {
     /**
      * Receives the value of {@code keys.get(position)}.
      *
-     * @param value a slice that stays valid for ever
+     * @param value a slice that stays valid forever
      */
     void value(int position, Bytes value);
   }

@@ -46,6 +46,7 @@
  *
  * <p>The suite {@code StorageConformance} of {@code cairn-conformance-tests} has a test per rule.
  * Backends with files can use {@code io.cairn.spi.storage.files} for S9; backends with native
- * objects can use the reference count {@link io.cairn.spi.storage.Pins} for S7 and S11.
+ * objects can use {@link io.cairn.spi.storage.EngineLifecycle} and {@link
+ * io.cairn.spi.storage.Pins} for S7 and S11.
  */
 package io.cairn.spi.storage;

@@ -22,11 +22,11 @@ public record Alarm(long memberId, Kind kind) {
 
   /** The actions of an alarm request. */
   public enum Action {
-    /** List them. */
+    /** Lists the alarms. */
     GET,
-    /** Raise one. */
+    /** Raises an alarm. */
     ACTIVATE,
-    /** Clear one. */
+    /** Clears an alarm. */
     DEACTIVATE,
     /** An unknown enum value (V10). */
     UNKNOWN

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * queue ({@link #await}), or returns its result in parts ({@link #awaitTurn}, {@link
  * LongRangeResult}). A call that holds memory never waits for more, so there is no deadlock.
  *
- * <p><b>Threads.</b> Any. <b>Blocking.</b> Nothing blocks. <b>Failure.</b> As each method says.
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> Nothing blocks. <b>Failure.</b> See each method.
  */
 @ThreadSafe
 public interface AnswerRoom {

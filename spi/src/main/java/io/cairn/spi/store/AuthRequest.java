@@ -87,7 +87,7 @@ public sealed interface AuthRequest {
       READ,
       /** Writing. */
       WRITE,
-      /** Both. */
+      /** Reading and writing. */
       READWRITE,
       /** An unknown enum value (V10). */
       UNKNOWN

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param token the token that came with the request, without a leading {@code Bearer }, or null
  * @param certificateName the common name of the verified client certificate, or null
  * @param requireLeader whether the request is to fail while this member knows no leader
- * @param viaGateway whether it came through the JSON gateway, which has no certificate of its own
- * @param call tells when the call has ended, so that its work can be cancelled, and accounts for
+ * @param viaGateway whether it came through the JSON gateway, which presents no certificate
+ * @param call reports when the call has ended, so that its work can be cancelled, and accounts for
  *     the memory of its response
  */
 public record Caller(
@@ -26,7 +26,7 @@ public record Caller(
   /** The state of a call, and the memory account of its response. */
   @ThreadSafe
   public interface Call {
-    /** A call that never ends early. */
+    /** A call that is never cancelled. */
     Call ENDLESS =
         new Call() {
           @Override
@@ -36,7 +36,7 @@ public record Caller(
 
           @Override
           public void onEnd(Runnable action) {
-            // Never ends, so the action never runs.
+            // The call is never cancelled, so the action never runs.
           }
 
           @Override
@@ -54,7 +54,7 @@ public record Caller(
      */
     void onEnd(Runnable action);
 
-    /** The memory account of its response, which ends with the call. */
+    /** The memory account of the call's response, which is released when the call ends. */
     AnswerRoom room();
 
     /**

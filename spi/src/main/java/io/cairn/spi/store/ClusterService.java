@@ -5,7 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The members (V6-V10). */
+/** The membership of the cluster (V6-V10). */
 @ThreadSafe
 public interface ClusterService {
   /** The members, ascending by id. */

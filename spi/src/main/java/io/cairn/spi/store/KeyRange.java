@@ -21,10 +21,10 @@ public record KeyRange(Bytes key, Bytes end) {
   /** One zero byte: the range end that means "to the last key", and the smallest key. */
   public static final Bytes ZERO = Bytes.of(new byte[] {0});
 
-  /** Every key there can be. */
+  /** All possible keys. */
   public static final KeyRange ALL = new KeyRange(ZERO, ZERO);
 
-  /** Only {@code key}. */
+  /** The range that contains only {@code key}. */
   public static KeyRange single(Bytes key) {
     return new KeyRange(key, Bytes.EMPTY);
   }

@@ -36,7 +36,7 @@ public final class KeyValueFormat {
   }
 
   /**
-   * Writes one key-value into {@code target} from {@code at} on.
+   * Writes one key-value into {@code target} at offset {@code at}.
    *
    * @return the position after the last byte written
    */

@@ -24,8 +24,9 @@ public non-sealed interface LongRangeResult extends RangeAnswer, AutoCloseable {
   long fieldBytes();
 
   /**
-   * The next part, of at least one key-value. To be called until {@link #fieldBytes} have arrived.
-   * Fails like a range request, in particular if a compaction removes the revision meanwhile.
+   * Returns the next part, which has at least one key-value. Call it until {@link #fieldBytes} have
+   * arrived. It fails like a range request, in particular if a compaction removes the revision
+   * meanwhile.
    */
   CompletionStage<List<Bytes>> next();
 

@@ -49,11 +49,11 @@ public interface MaintenanceService {
 
   /** The actions of a downgrade request. */
   enum DowngradeAction {
-    /** Check whether it is possible. */
+    /** Checks whether a downgrade is possible. */
     VALIDATE,
-    /** Start it. */
+    /** Starts a downgrade. */
     ENABLE,
-    /** Cancel it. */
+    /** Cancels a downgrade. */
     CANCEL,
     /** An unknown enum value (V10). */
     UNKNOWN

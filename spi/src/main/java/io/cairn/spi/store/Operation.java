@@ -4,6 +4,6 @@ package io.cairn.spi.store;
 /** An operation of a transaction. */
 public sealed interface Operation
     permits RangeRequest, PutRequest, DeleteRequest, TxnRequest, Operation.Missing {
-  /** An operation without a request, as the client sent it. */
+  /** An operation in which the client has set no request. */
   record Missing() implements Operation {}
 }

@@ -12,7 +12,7 @@ public sealed interface Reason {
   /** A key is empty. */
   record KeyMissing() implements Reason {}
 
-  /** A key that must exist does not, or an operation of a transaction is not set. */
+  /** A key that must exist is missing, or an operation of a transaction is empty. */
   record KeyNotFound() implements Reason {}
 
   /** A put that keeps the current value contains a value. */
@@ -71,7 +71,7 @@ public sealed interface Reason {
   /** There is no such lease. */
   record LeaseNotFound() implements Reason {}
 
-  /** There is such a lease already. */
+  /** The lease already exists. */
   record LeaseExists() implements Reason {}
 
   /** There is no memory for the deadlines of further leases. */
@@ -88,10 +88,10 @@ public sealed interface Reason {
   /** The range of a watcher is empty. */
   record WatchRangeEmpty() implements Reason {}
 
-  /** A watcher of that id exists on the stream. */
+  /** A watcher with that ID already exists on the stream. */
   record WatchIdDuplicate() implements Reason {}
 
-  /** The stream was ended by its client. */
+  /** The client has closed the stream. */
   record WatchCanceled() implements Reason {}
 
   // Access control.
@@ -99,10 +99,10 @@ public sealed interface Reason {
   /** There is no user root. */
   record RootUserMissing() implements Reason {}
 
-  /** User root lacks role root. */
+  /** The user root does not have the role root. */
   record RootRoleMissing() implements Reason {}
 
-  /** There is such a user already. */
+  /** The user already exists. */
   record UserExists() implements Reason {}
 
   /** A user's name is empty, or the caller is anonymous. */
@@ -111,7 +111,7 @@ public sealed interface Reason {
   /** There is no such user. */
   record UserNotFound() implements Reason {}
 
-  /** There is such a role already. */
+  /** The role already exists. */
   record RoleExists() implements Reason {}
 
   /** There is no such role. */
@@ -144,7 +144,7 @@ public sealed interface Reason {
   /** The role does not have the permission. */
   record PermissionNotGranted() implements Reason {}
 
-  /** This member has a key that verifies tokens, and none that signs them. */
+  /** This member has a key that verifies tokens, but no key that signs them. */
   record TokensNotSignedHere() implements Reason {}
 
   /** Access control is off. */
@@ -170,7 +170,7 @@ public sealed interface Reason {
 
   // Membership.
 
-  /** There is a member of that id already. */
+  /** A member with that ID already exists. */
   record MemberExists() implements Reason {}
 
   /** A peer URL belongs to another member. */
@@ -206,7 +206,7 @@ public sealed interface Reason {
   /** Leadership cannot be transferred to that member. */
   record BadLeaderTransferee() implements Reason {}
 
-  // The state of the cluster, and time.
+  // Cluster state and timeouts.
 
   /** No leader is known. */
   record NoLeader() implements Reason {}
@@ -228,7 +228,7 @@ public sealed interface Reason {
   record TimedOut(Cause cause) implements Reason {
     /** The probable cause. */
     public enum Cause {
-      /** Not known. */
+      /** The cause is unknown. */
       NONE,
       /** The previous leader failed. */
       LEADER_FAILURE,
@@ -287,7 +287,7 @@ public sealed interface Reason {
   record NotBuiltIn(String feature) implements Reason {}
 
   /**
-   * A bug ended the request; the member's log has the stack trace.
+   * The request failed because of a bug; the member's log has the stack trace.
    *
    * @param what the exception, for a bug report
    */

@@ -8,7 +8,7 @@ public final class StoreException extends RuntimeException {
   @SuppressWarnings("serial") // Exceptions are not serialized here.
   private final Reason reason;
 
-  /** Refuses for {@code reason}. */
+  /** Creates a refusal for {@code reason}. */
   public StoreException(Reason reason) {
     super(null, null, false, false);
     this.reason = reason;

@@ -15,7 +15,7 @@ public interface StoreService {
   /** Leases. */
   LeaseService lease();
 
-  /** The members. */
+  /** The membership of the cluster. */
   ClusterService cluster();
 
   /** Maintenance of a member and its cluster. */

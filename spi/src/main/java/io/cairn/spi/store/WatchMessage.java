@@ -12,7 +12,7 @@ public sealed interface WatchMessage {
    */
   long NO_ID = -1;
 
-  /** The header; its revision is 0 when compaction ended a watcher. */
+  /** The header. Its revision is 0 if compaction has cancelled the watcher. */
   ResponseHeader header();
 
   /** The watcher that the message is about. */
@@ -30,7 +30,7 @@ public sealed interface WatchMessage {
   }
 
   /**
-   * The watcher has ended.
+   * The watcher was cancelled.
    *
    * @param compactRevision the compact revision if a compaction removed revisions that it still
    *     needed, else 0
@@ -41,7 +41,7 @@ public sealed interface WatchMessage {
       implements WatchMessage {}
 
   /**
-   * Changes.
+   * Events of a watcher.
    *
    * @param runs the events, as runs (V4), in order
    * @param fragment whether the next message continues the events of this response

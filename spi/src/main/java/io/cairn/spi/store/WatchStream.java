@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * null until it is woken. The store buffers no encoded messages: a slow client costs a bounded
  * number of revision numbers per watcher.
  *
- * <p><b>Threads.</b> One at a time, the stream's own. <b>Blocking.</b> Never: the store reads from
- * the engine on a lane of its own and then wakes the stream.
+ * <p><b>Threads.</b> One at a time. <b>Blocking.</b> Never: the store reads from the engine on a
+ * separate lane and then wakes the stream.
  */
 @OnLane("caller")
 public interface WatchStream extends AutoCloseable {

@@ -19,7 +19,7 @@
  *       io.cairn.spi.store.StoreException} with a {@link io.cairn.spi.store.Reason}; the stage
  *       fails with exactly that exception, never wrapped. Methods that do not return a stage throw
  *       it. No method throws any other exception.
- *   <li>V8 The store keeps the slices that it is given; slices that it returns stay valid for ever.
+ *   <li>V8 The store keeps the slices that it is given; slices that it returns stay valid forever.
  *   <li>V9 A refused request has no effect, with three exceptions: after {@link
  *       io.cairn.spi.store.Reason.TimedOut} and {@link io.cairn.spi.store.Reason.Internal} the
  *       outcome is unknown; after {@link io.cairn.spi.store.Reason.AnswerTooLarge} the request was

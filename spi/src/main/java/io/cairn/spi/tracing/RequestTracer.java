@@ -38,7 +38,10 @@ public interface RequestTracer {
         }
       };
 
-  /** Whether any request may be traced. Constant, because it is checked for each request. */
+  /**
+   * Whether any request may be traced. The result must be constant and cheap, because it is checked
+   * for each request.
+   */
   boolean isOn();
 
   /**

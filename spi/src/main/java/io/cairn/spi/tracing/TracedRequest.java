@@ -10,7 +10,7 @@ public interface TracedRequest {
   /**
    * Runs {@code action}, which calls the store, with this span as {@link RequestTracer#current}.
    *
-   * @param question the request as the store gets it, for the attributes of the span
+   * @param question the request as it is passed to the store, for the attributes of the span
    */
   <R> R serve(Object question, Supplier<R> action);
 

@@ -37,6 +37,9 @@ public interface Transport {
   /** Accepts no new calls and waits for running ones, at most {@code timeoutMillis} (T3). */
   void drain(long timeoutMillis);
 
-  /** Ends every call and releases the addresses (T3). Harmless if not started. */
+  /**
+   * Cancels every call and releases the addresses (T3). Does nothing if the transport was not
+   * started.
+   */
   void stop();
 }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> May block on I/O, but never waits for the lock.
  * <b>Ownership.</b> The caller closes it, after closing everything else that the engine has open.
- * <b>Failure.</b> {@link StorageException}, or {@link IOException} where the caller knows better
- * what it means.
+ * <b>Failure.</b> {@link StorageException}, or {@link IOException} where only the caller can
+ * interpret it.
  */
 @ThreadSafe
 public final class DirectoryLock implements AutoCloseable {

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.storage;
+
+import io.cairn.spi.environment.ThreadSafe;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether an engine is usable, failed or closed (S7, S11). It serializes the engine's
+ * writes, and releases the engine's resources when the engine is closed and its last view is closed
+ * too.
+ *
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> {@link #write}, {@link #lock} and {@link #close} wait
+ * for the current writer. <b>Failure.</b> {@link StorageException.Refused} once the engine has
+ * failed or is closed.
+ */
+@ThreadSafe
+public final class EngineLifecycle {
+  private static final String CLOSED = "the engine is closed";
+
+  private final Pins pins;
+
+  /** The lock is fair, so that commits can run between the steps of a reclaim. */
+  private final ReentrantLock writing = new ReentrantLock(true);
+
+  /** The reason why all work is refused, or null. Written under the lock, read by any thread. */
+  private volatile @Nullable String refusal;
+
+  /** Starts with one pin, the engine's. {@code release} runs once, in the last {@link #unpin}. */
+  public EngineLifecycle(Runnable release) {
+    this.pins = new Pins(release);
+  }
+
+  /**
+   * Runs a commit or a barrier under the write lock. If it throws, all later work is refused.
+   *
+   * @param what the name of the operation, for the message of later refusals
+   */
+  public <E extends Exception> void write(String what, Write<E> write) throws E {
+    lock();
+    boolean succeeded = false;
+    try {
+      write.run();
+      succeeded = true;
+    } finally {
+      if (!succeeded) {
+        refusal = "an earlier " + what + " failed; reopen the engine";
+      }
+      unlock();
+    }
+  }
+
+  /** Opens a view with a pin, which the view must {@link #unpin} when it is closed. */
+  public <E extends Exception> StorageView view(ViewOpener<E> opener) throws E {
+    pin();
+    StorageView view = null;
+    try {
+      view = opener.open();
+      return view;
+    } finally {
+      if (view == null) {
+        unpin();
+      }
+    }
+  }
+
+  /** Takes the write lock for work whose failure leaves the engine usable. */
+  public void lock() {
+    writing.lock();
+    String why = refusal;
+    if (why != null) {
+      writing.unlock();
+      throw new StorageException.Refused(why);
+    }
+  }
+
+  /** Releases the write lock. */
+  public void unlock() {
+    writing.unlock();
+  }
+
+  /** Keeps the engine's resources until {@link #unpin}. */
+  public void pin() {
+    requireUsable();
+    if (!pins.pin()) {
+      throw new StorageException.Refused(CLOSED);
+    }
+  }
+
+  /** Releases a pin. */
+  public void unpin() {
+    pins.unpin();
+  }
+
+  /** Throws if the engine has failed or is closed. */
+  public void requireUsable() {
+    String why = refusal;
+    if (why != null) {
+      throw new StorageException.Refused(why);
+    }
+  }
+
+  /**
+   * Waits for the current writer, refuses all later work, runs {@code stop}, and releases the
+   * engine's pin. Later calls do nothing.
+   */
+  public <E extends Exception> void close(Write<E> stop) throws E {
+    writing.lock();
+    try {
+      if (CLOSED.equals(refusal)) {
+        return;
+      }
+      refusal = CLOSED;
+    } finally {
+      writing.unlock();
+    }
+    try {
+      stop.run();
+    } finally {
+      unpin();
+    }
+  }
+
+  /** Work that changes the engine, and may throw the exception of the engine's library. */
+  @FunctionalInterface
+  public interface Write<E extends Exception> {
+    /** Does the work. */
+    void run() throws E;
+  }
+
+  /** Opens a view, and may throw the exception of the engine's library. */
+  @FunctionalInterface
+  public interface ViewOpener<E extends Exception> {
+    /** Returns the new view. */
+    StorageView open() throws E;
+  }
+}
