@@ -17,11 +17,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jose4j.http.Get;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -56,8 +56,7 @@ final class IssuerKeys {
   /** The last known keys stay usable for this long while the issuer is down. */
   private static final long USABLE_NANOS = 3600 * SECOND;
 
-  private static final int TIMEOUT_MILLIS = 5000;
-  private static final int BYTES_MAX = 1 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The keys after an attempt to read them.
@@ -191,13 +190,7 @@ final class IssuerKeys {
   }
 
   private String fetch(String url) throws IOException, GeneralSecurityException {
-    Get get = new Get();
-    get.setConnectTimeout(TIMEOUT_MILLIS);
-    get.setReadTimeout(TIMEOUT_MILLIS);
-    get.setRetries(0);
-    get.setResponseBodySizeLimit(BYTES_MAX);
-    get.setSslSocketFactory(tls.clientContext(trustedCas()).getSocketFactory());
-    return get.get(url).getBody();
+    return IssuerDocuments.fetch(url, tls.clientContext(trustedCas()), TIMEOUT);
   }
 
   /** The CAs in the operator's file; none if the system's CAs are to be trusted. */
