@@ -15,6 +15,7 @@ import io.netty.util.UncheckedBooleanSupplier;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** Ties a {@link MemoryAccount} to the lifetime of a channel, for any protocol. */
 public final class ConnectionMemory {
@@ -24,7 +25,18 @@ public final class ConnectionMemory {
   private ConnectionMemory() {}
 
   /**
-   * Opens the account of {@code channel}, before its first read.
+   * Prepares {@code channel}, before its first read, for an account that may be opened later. Netty
+   * does not notice a change of the way in which a channel is read after that.
+   */
+  public static void prepare(Channel channel) {
+    if (!(channel.config().getRecvByteBufAllocator() instanceof PacedReads)) {
+      var _ = channel.config().setRecvByteBufAllocator(new PacedReads());
+    }
+  }
+
+  /**
+   * Opens the account of {@code channel}, before its first read unless it has been {@linkplain
+   * #prepare prepared}.
    *
    * @param fixedBytes the memory of the channel while it is idle
    */
@@ -35,7 +47,8 @@ public final class ConnectionMemory {
             : "unix socket";
     MemoryAccount account = memory.open(client, fixedBytes, () -> evict(channel));
     channel.attr(ACCOUNT).set(account);
-    var _ = channel.config().setRecvByteBufAllocator(new PacedReads(memory));
+    prepare(channel);
+    channel.config().<PacedReads>getRecvByteBufAllocator().memory = memory;
     // The handlers free their buffers in tasks that Netty queues after this listener has run.
     Runnable closeLater = () -> onLoop(channel, account::close);
     var _ = channel.closeFuture().addListener(_ -> onLoop(channel, closeLater));
@@ -74,10 +87,11 @@ public final class ConnectionMemory {
    * gets one more read, which is enough for a small request, and then its input counts as ended.
    */
   private static final class PacedReads extends AdaptiveRecvByteBufAllocator {
-    private final ClientMemory memory;
+    /** Null while the channel has no account. */
+    private @Nullable ClientMemory memory;
 
-    PacedReads(ClientMemory memory) {
-      this.memory = memory;
+    private boolean isReclaiming() {
+      return memory != null && memory.isReclaiming();
     }
 
     @Override
@@ -99,7 +113,7 @@ public final class ConnectionMemory {
 
       @Override
       public ByteBuf allocate(ByteBufAllocator allocator) {
-        if (!memory.isReclaiming()) {
+        if (!isReclaiming()) {
           return adaptive.allocate(allocator);
         }
         int bytes = ++pacedReads == 1 ? 1 : MemoryAccount.SPARE_BYTES;
@@ -119,12 +133,12 @@ public final class ConnectionMemory {
 
       @Override
       public boolean continueReading() {
-        return !memory.isReclaiming() && adaptive.continueReading();
+        return !isReclaiming() && adaptive.continueReading();
       }
 
       @Override
       public boolean continueReading(UncheckedBooleanSupplier hasMore) {
-        return !memory.isReclaiming() && adaptive.continueReading(hasMore);
+        return !isReclaiming() && adaptive.continueReading(hasMore);
       }
     }
   }

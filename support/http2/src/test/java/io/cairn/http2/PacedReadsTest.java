@@ -29,6 +29,25 @@ final class PacedReadsTest {
         }
       };
 
+  @Test
+  @SuppressWarnings("deprecation") // Netty deprecates the handle that its transports use.
+  void preparedChannelIsPacedFromTheMomentThatItGetsAnAccount() {
+    ClientMemory memory = new ClientMemory(1 << 20, () -> 0, SILENT);
+    memory.open("heavy", 0, () -> {}).newCharge().add(2 << 20);
+    EmbeddedChannel channel = new EmbeddedChannel();
+    ConnectionMemory.prepare(channel);
+    var handle = channel.unsafe().recvBufAllocHandle();
+
+    ByteBuf before = handle.allocate(channel.alloc());
+    ConnectionMemory.open(channel, memory, 0);
+    ByteBuf after = handle.allocate(channel.alloc());
+
+    assertThat(before.capacity()).isGreaterThan(1000);
+    assertThat(after.capacity()).isOne();
+    before.release();
+    after.release();
+  }
+
   /** The loop is that of the epoll transport after the client has closed its side. */
   @Test
   @SuppressWarnings("deprecation") // Netty deprecates the handle that its transports use.
