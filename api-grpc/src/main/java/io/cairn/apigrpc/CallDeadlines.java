@@ -103,4 +103,10 @@ final class CallDeadlines {
       next = this;
     }
   }
+
+  /** A call whose client may have set a deadline. */
+  interface Timed {
+    /** The time until the deadline; {@link Long#MAX_VALUE} without one. */
+    long remainingNanos();
+  }
 }

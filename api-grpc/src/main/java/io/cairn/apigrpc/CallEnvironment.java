@@ -6,15 +6,22 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.spi.coordination.CoordinationException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.spi.transport.TransportOptions;
 import io.grpc.Status;
+import io.netty.util.concurrent.Ticker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The state that all calls of a transport share: limits, the log, and the open-ended streams. */
 @ThreadSafe
@@ -34,6 +41,9 @@ final class CallEnvironment {
   /** Written by the thread that drains, read by each new stream after it has been registered. */
   private volatile boolean draining;
 
+  /** Written before the first call begins, and read by the event loops. */
+  private volatile @Nullable StoreService store;
+
   CallEnvironment(
       EventLog log,
       int messageBytesMax,
@@ -49,6 +59,33 @@ final class CallEnvironment {
     this.responses = responses;
     this.watches = watches;
     this.metrics = metrics;
+  }
+
+  /** The environment of a transport whose store accepts requests of {@code requestBytesMax}. */
+  static CallEnvironment of(
+      EventLog log,
+      GrpcSettings settings,
+      int requestBytesMax,
+      boolean measuresDurations,
+      RequestTracer tracer) {
+    return new CallEnvironment(
+        log,
+        (int) Math.min((long) requestBytesMax + TransportOptions.FRAMING_BYTES, 1 << 30),
+        new RequestMemoryLimiter(settings.requestBytesMax(), settings.stalledMillis()),
+        new ResponseMemoryLimiter(settings.responseBytesMax(), settings.stalledMillis()),
+        new WatchMemoryLimiter(settings.responseBytesMax(), Ticker.systemTicker()),
+        new CallMetrics(measuresDurations),
+        tracer);
+  }
+
+  /** Sets the store, which a transport gets after it has begun to listen. */
+  void serve(StoreService served) {
+    store = served;
+  }
+
+  /** Fails if {@code caller} may not send a large request, because it has not logged in. */
+  CompletionStage<?> authorizeLargeRequest(Caller caller) {
+    return Objects.requireNonNull(store).auth().authorizeLargeRequest(caller);
   }
 
   /** The size of the largest request message that is accepted. */

@@ -13,14 +13,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Accepts client connections up to their limit, with the security that each address requires. */
 final class ClientListener {
-  private static final int BACKLOG = 1024;
+  static final int BACKLOG = 1024;
 
   /** The heap that an idle connection takes: channel, handlers and a full header table. */
   private static final int PLAIN_BYTES = 4 << 10;
@@ -57,26 +60,65 @@ final class ClientListener {
    */
   InetSocketAddress bind(ListenAddress address, Function<Channel, List<ChannelHandler>> protocol)
       throws IOException {
-    ChannelHandler served =
-        new ChannelInitializer<>() {
-          @Override
-          protected void initChannel(Channel connection) {
-            protocol.apply(connection).forEach(connection.pipeline()::addLast);
-          }
+    return bind(
+        address,
+        0,
+        (local, socket, acceptor) ->
+            ServerSockets.await(
+                new ServerBootstrap()
+                    .group(loops.acceptors(), loops.workers())
+                    .channelFactory(() -> socket)
+                    .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                    .childOption(ChannelOption.ALLOCATOR, Http2Handler.ALLOCATOR)
+                    .childHandler(once(connection -> acceptor.accept(connection, protocol)))
+                    .bind(local)));
+  }
+
+  /**
+   * Has {@code server} bind {@code address}.
+   *
+   * @param serverBytes the heap that the server adds to an idle connection
+   */
+  InetSocketAddress bind(ListenAddress address, int serverBytes, Server server) throws IOException {
+    int fixedBytes = serverBytes + (address.security().offersTls() ? TLS_BYTES : PLAIN_BYTES);
+    Acceptor acceptor =
+        (connection, protocol) -> {
+          ConnectionMemory.open(connection, memory, fixedBytes);
+          ChannelHandler served =
+              once(passed -> protocol.apply(passed).forEach(passed.pipeline()::addLast));
+          sockets.accept(
+              connection, gate.before(served, address.security(), ConnectionMemory.of(connection)));
         };
-    int fixedBytes = address.security().offersTls() ? TLS_BYTES : PLAIN_BYTES;
-    ServerBootstrap listener =
-        new ServerBootstrap()
-            .group(loops.acceptors(), loops.workers())
-            .channelFactory(() -> limiter.limit(loops.newListener(address), fixedBytes))
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .childOption(ChannelOption.ALLOCATOR, Http2Handler.ALLOCATOR);
     return sockets.bind(
         address,
-        listener,
-        connection -> {
-          ConnectionMemory.open(connection, memory, fixedBytes);
-          return gate.before(served, address.security(), ConnectionMemory.of(connection));
+        local -> {
+          ServerChannel socket = limiter.limit(loops.newListener(address), fixedBytes);
+          server.bind(local, socket, acceptor);
+          return socket;
         });
+  }
+
+  /** A handler that runs {@code action} when it is added to a pipeline, and then leaves it. */
+  static ChannelHandler once(Consumer<Channel> action) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(Channel connection) {
+        action.accept(connection);
+      }
+    };
+  }
+
+  /** Runs a listening socket. */
+  @FunctionalInterface
+  interface Server {
+    /** Binds {@code socket} to {@code local}, and passes its connections to {@code acceptor}. */
+    void bind(SocketAddress local, ServerChannel socket, Acceptor acceptor) throws IOException;
+  }
+
+  /** Takes over a connection that has just been accepted. */
+  @FunctionalInterface
+  interface Acceptor {
+    /** Adds the handlers of {@code protocol} once the connection has passed the {@link TlsGate}. */
+    void accept(Channel connection, Function<Channel, List<ChannelHandler>> protocol);
   }
 }

@@ -35,6 +35,7 @@ final class EtcdServices {
 
   /** All services, over {@code store}. */
   static List<ServerServiceDefinition> of(StoreService store, CallEnvironment environment) {
+    environment.serve(store);
     return List.of(
         kv(store.kv(), environment),
         watch(store.watch(), environment),

@@ -17,7 +17,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Caller.Call {
+
+  /** A client's cancellation may arrive this long before its deadline passes on the server. */
+  private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** Replaces the list of actions once the call has ended. */
   private static final EndAction ENDED = new EndAction(() -> {}, null);
@@ -131,6 +136,26 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
   static void require(MemoryCharge charge, long bytes) {
     if (!charge.trySet(bytes)) {
       throw new StoreException(new Reason.ClientMemoryExhausted());
+    }
+  }
+
+  /**
+   * Ends the call unless its caller may send a large request.
+   *
+   * @param whenPassed runs on the loop, before this returns if the store responds at once
+   */
+  final void requireLogin(Runnable whenPassed) {
+    CompletableFuture<?> login = environment.authorizeLargeRequest(caller).toCompletableFuture();
+    Runnable decide =
+        () ->
+            run(
+                login.isCompletedExceptionally()
+                    ? () -> close(environment.statusOf(login.exceptionNow()))
+                    : whenPassed);
+    if (login.isDone()) {
+      decide.run();
+    } else {
+      var _ = login.whenComplete((_, _) -> loop.execute(decide));
     }
   }
 
@@ -344,7 +369,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
    * their deadline, and not when many are cancelled.
    */
   private Status.Code codeOfUnanswered() {
-    return call instanceof GrpcStream stream && stream.isPastDeadline()
+    return call instanceof CallDeadlines.Timed timed && timed.remainingNanos() < DEADLINE_NANOS
         ? Status.Code.DEADLINE_EXCEEDED
         : Status.Code.CANCELLED;
   }

@@ -19,7 +19,9 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class GatewayServices {
   private final StoreService store;
+  private final CallEnvironment environment;
   private final int messageBytesMax;
   private final RequestMemoryLimiter requests;
   private final MethodTable grpc;
@@ -38,6 +41,7 @@ public final class GatewayServices {
   GatewayServices(
       StoreService store, List<ServerServiceDefinition> services, CallEnvironment environment) {
     this.store = store;
+    this.environment = environment;
     this.messageBytesMax = environment.messageBytesMax();
     this.requests = environment.requests();
     this.grpc = new MethodTable(services);
@@ -149,6 +153,17 @@ public final class GatewayServices {
       ServerCall<Bytes, Reply> call,
       Metadata headers) {
     return method.getServerCallHandler().startCall(call, headers);
+  }
+
+  /**
+   * Checks the login of a client whose request body is large, before {@link #reserve}.
+   *
+   * @return the status with which the request is refused, if it is
+   */
+  public CompletionStage<Optional<Status>> checkLogin(Metadata headers, Attributes connection) {
+    return environment
+        .authorizeLargeRequest(callerOf(headers, connection))
+        .handle((_, failure) -> Optional.ofNullable(failure).map(environment::statusOf));
   }
 
   /**

@@ -15,7 +15,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class GrpcStream extends ServerCall<Bytes, Reply>
-    implements Http2Stream.Listener, ResponseClient {
-  /** The allowed difference between the client's deadline and the server's. */
-  private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
+    implements Http2Stream.Listener, ResponseClient, CallDeadlines.Timed {
   private final Http2Stream stream;
   private final ServerMethodDefinition<Bytes, Reply> method;
   private final Attributes attributes;
@@ -79,9 +75,9 @@ final class GrpcStream extends ServerCall<Bytes, Reply>
     return stream;
   }
 
-  /** Whether the deadline has passed. The client's cancellation may arrive just before it. */
-  boolean isPastDeadline() {
-    return deadline != null && deadline.remainingNanos() < DEADLINE_NANOS;
+  @Override
+  public long remainingNanos() {
+    return deadline == null ? Long.MAX_VALUE : deadline.remainingNanos();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
+import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.EarlyTransport;
@@ -25,7 +26,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.Ticker;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -54,6 +54,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
           List.of(SecureTransport.TLS, TransportPlugin.CLIENT_URLS));
 
   private final EventLog log;
+  private final Http2Server server;
   private final GrpcSettings settings;
   private final @Nullable HttpFrontend frontend;
   private final TlsProvider tls;
@@ -65,7 +66,11 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
 
   /** The resources that exist between start and stop. */
   private record Running(
-      EventLoops loops, CallEnvironment environment, ServerSockets sockets, Startup startup) {}
+      EventLoops loops,
+      CallEnvironment environment,
+      ServerSockets sockets,
+      Startup startup,
+      GrpcJavaListener grpcJava) {}
 
   /** A transport that is not started, and serves gRPC in plain text only. */
   public GrpcTransport(EventLog log, Optional<GrpcSettings> settings) {
@@ -91,6 +96,18 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
       Optional<TlsProvider> tls,
       Optional<RequestTracer> tracer,
       Optional<ClientMemory> memory) {
+    this(Http2Server.BUILT_IN, log, settings, frontend, tls, tracer, memory);
+  }
+
+  GrpcTransport(
+      Http2Server server,
+      EventLog log,
+      Optional<GrpcSettings> settings,
+      Optional<HttpFrontend> frontend,
+      Optional<TlsProvider> tls,
+      Optional<RequestTracer> tracer,
+      Optional<ClientMemory> memory) {
+    this.server = server;
     this.memory =
         memory.orElseGet(
             () -> new ClientMemory(Runtime.getRuntime().maxMemory() / 3, System::nanoTime, log));
@@ -136,14 +153,17 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
     boolean isSecured =
         Stream.concat(addresses.stream(), httpAddresses.keySet().stream())
             .anyMatch(each -> each.security().offersTls());
-    TlsGate gate =
-        new TlsGate("client", isSecured ? tls.open(TlsProvider.Role.CLIENT_LISTENER) : null, log);
-    CallEnvironment environment = environment(options);
+    TlsGate gate = new TlsGate("client", isSecured ? openTls() : null, log);
+    CallEnvironment environment =
+        CallEnvironment.of(
+            log, settings, options.requestBytesMax(), options.measuresDurations(), tracer);
     EventLoops loops = EventLoops.start(settings);
     ServerSockets sockets = new ServerSockets(loops.acceptors().next());
     ClientListener listener =
         new ClientListener(loops, gate, memory, options.connectionsMax(), sockets, log);
-    Running started = new Running(loops, environment, sockets, new Startup());
+    Startup startup = new Startup();
+    var grpcJava = new GrpcJavaListener(listener, loops, startup, environment, options);
+    Running started = new Running(loops, environment, sockets, startup, grpcJava);
     running = started;
     HttpFrontend.Requests shared =
         frontend != null && frontend.sharesAddresses() ? frontend.open(started.startup) : null;
@@ -151,7 +171,12 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
       List<InetSocketAddress> bound = new ArrayList<>();
       for (ListenAddress wanted : addresses) {
         bound.add(
-            listener.bind(wanted, protocols(new ApiSelector.Apis(true, shared), started, options)));
+            switch (server) {
+              case BUILT_IN ->
+                  listener.bind(
+                      wanted, protocols(new ApiSelector.Apis(true, shared), started, options));
+              case GRPC_JAVA -> grpcJava.bind(wanted, shared);
+            });
       }
       for (Map.Entry<ListenAddress, HttpFrontend> http : httpAddresses.entrySet()) {
         var apis = new ApiSelector.Apis(false, http.getValue().open(started.startup));
@@ -179,15 +204,11 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
     started.startup.complete(new GatewayServices(store, services, started.environment));
   }
 
-  private CallEnvironment environment(TransportOptions options) {
-    return new CallEnvironment(
-        log,
-        (int) Math.min((long) options.requestBytesMax() + TransportOptions.FRAMING_BYTES, 1 << 30),
-        new RequestMemoryLimiter(settings.requestBytesMax(), settings.stalledMillis()),
-        new ResponseMemoryLimiter(settings.responseBytesMax(), settings.stalledMillis()),
-        new WatchMemoryLimiter(settings.responseBytesMax(), Ticker.systemTicker()),
-        new CallMetrics(options.measuresDurations()),
-        tracer);
+  private TlsEngines openTls() throws IOException {
+    TlsEngines engines = tls.open(TlsProvider.Role.CLIENT_LISTENER);
+    return server == Http2Server.GRPC_JAVA && frontend != null && frontend.sharesAddresses()
+        ? GrpcJavaListener.preferringHttp1(engines)
+        : engines;
   }
 
   /** Makes the handlers of a connection to an address with {@code apis}. */
@@ -199,13 +220,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
                 new Http2Handler(
                     http2Options(connection, options),
                     new ApiSelector(connection, apis, started.startup, started.environment)));
-    HttpFrontend.Requests frontend = apis.frontend();
-    return connection ->
-        frontend == null && started.startup.services() != null
-            ? http2.apply(connection)
-            : List.of(
-                new ProtocolDetector(
-                    started.startup, http2, frontend == null ? http2 : frontend::http1));
+    return ProtocolDetector.before(started.startup, http2, apis.frontend());
   }
 
   private static Http2Options http2Options(Channel connection, TransportOptions options) {
@@ -246,6 +261,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
     }
     running = null;
     toStop.sockets().stop();
+    toStop.grpcJava().stop();
     toStop.loops().stop();
   }
 }

@@ -61,6 +61,18 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     this.http1 = http1;
   }
 
+  /** Makes the first handlers of a connection, with a detector only if one is needed. */
+  static Function<Channel, List<ChannelHandler>> before(
+      Startup startup,
+      Function<Channel, List<ChannelHandler>> http2,
+      HttpFrontend.@Nullable Requests frontend) {
+    return connection ->
+        frontend == null && startup.services() != null
+            ? http2.apply(connection)
+            : List.of(
+                new ProtocolDetector(startup, http2, frontend == null ? http2 : frontend::http1));
+  }
+
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     Runnable close =

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Data stays outside the heap until its message is complete and wanted. Flow control keeps it
  * below {@link #WINDOW_BYTES}, so a large request waits at its client. Its size is known from its
- * prefix; once it is admitted, the client may send all of it. Data without an admission is charged
- * to the connection.
+ * prefix. It is admitted only if its caller has logged in; then the client may send all of it. Data
+ * without an admission is charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class RequestReader {
@@ -33,6 +33,12 @@ final class RequestReader {
 
   /** The highest possible compression ratio. */
   private static final long INFLATION_MAX = 1032;
+
+  private enum Login {
+    UNCHECKED,
+    PENDING,
+    PASSED
+  }
 
   private final Http2Stream stream;
   private final EventLoopCall call;
@@ -43,6 +49,7 @@ final class RequestReader {
   private boolean hasEnded;
   private boolean isClosed;
   private boolean isDelivering;
+  private Login login = Login.UNCHECKED;
 
   /** The reservation of the first buffered message, if that is large. */
   private RequestMemoryLimiter.@Nullable Place place;
@@ -156,7 +163,8 @@ final class RequestReader {
     if (missing > 0 && hasEnded) {
       return refuse(StatusMapping.malformed("unexpected EOF"));
     }
-    boolean isLarge = length > RequestMemoryLimiter.SMALL_BYTES || place != null;
+    boolean isLarge =
+        length > RequestMemoryLimiter.SMALL_BYTES || place != null || login == Login.PENDING;
     if (isLarge && !admit(format == 0 ? length : inflatedBytesMax(length))) {
       return null;
     }
@@ -195,6 +203,13 @@ final class RequestReader {
 
   /** Whether the first message may take {@code heapBytes}; otherwise it waits or was refused. */
   private boolean admit(long heapBytes) {
+    if (login == Login.UNCHECKED) {
+      login = Login.PENDING;
+      call.requireLogin(this::loginPassed);
+    }
+    if (login != Login.PASSED) {
+      return false;
+    }
     if (place == null) {
       place = call.environment.requests().enter(heapBytes, this::deliverSoon);
       if (place == null) {
@@ -204,6 +219,13 @@ final class RequestReader {
       isPlaceHeld = call.hold(place);
     }
     return place.isTaken();
+  }
+
+  private void loginPassed() {
+    login = Login.PASSED;
+    if (!isDelivering) {
+      deliver();
+    }
   }
 
   private void awaitRest(int missing) {

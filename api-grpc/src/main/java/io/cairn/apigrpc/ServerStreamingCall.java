@@ -135,8 +135,8 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
         if (send(reply) && parts.isLast(next)) {
           closeOk();
         }
-        if (call instanceof GrpcStream stream && hasAccount()) {
-          checkThatTakes(stream);
+        if (call instanceof ResponseClient client && hasAccount()) {
+          checkThatTakes(client);
         }
       } else if (asked || !call.isReady()) {
         return;

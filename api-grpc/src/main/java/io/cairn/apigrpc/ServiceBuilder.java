@@ -123,7 +123,9 @@ final class ServiceBuilder {
           return calls.begin(environment, call, headers);
         };
     definition.addMethod(
-        MessageMarshallers.descriptor(service + "/" + name, type, metrics), handler);
+        MessageMarshallers.descriptor(
+            service + "/" + name, type, metrics, environment.messageBytesMax()),
+        handler);
     return this;
   }
 

@@ -82,6 +82,18 @@ final class RawStream implements AutoCloseable {
     }
   }
 
+  /** Reads until the server has sent headers, which end a call that has no response. */
+  void awaitHeaders() throws IOException {
+    while (read() != HEADERS) {
+      // Settings and window updates may precede them.
+    }
+  }
+
+  /** Sends bytes as they are, outside any frame. */
+  void sendRaw(byte[] bytes) throws IOException {
+    out.write(bytes);
+  }
+
   /** How much the call may send now. */
   long window() throws IOException {
     write(PING, 0, 0, new byte[8]);

@@ -30,11 +30,19 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Calls that fail: with etcd's code and text, and without harm to other calls. */
+@ParameterizedClass
+@EnumSource(Http2Server.class)
 final class RefusedCallsTest {
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture = new TransportFixture();
+  private final TransportFixture fixture;
+
+  RefusedCallsTest(Http2Server server) {
+    fixture = new TransportFixture(server);
+  }
 
   @BeforeEach
   void start() throws IOException {

@@ -45,6 +45,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,7 @@ final class ScriptedStore implements StoreService {
   volatile BiFunction<Caller, Long, CompletionStage<LeaseService.KeptAlive>> keepAlive =
       (caller, id) -> done(new LeaseService.KeptAlive(HEADER, id, 60));
   volatile Consumer<Reason> endOfRenewals = reason -> {};
+  volatile Function<Caller, CompletionStage<?>> login = caller -> done(true);
   volatile boolean renewalsClosed;
   volatile List<RangeStream.Part> parts = List.of();
   volatile List<BackupStream.Chunk> chunks = List.of();
@@ -449,6 +451,20 @@ final class ScriptedStore implements StoreService {
 
   @Override
   public AuthService auth() {
+    return new AuthService() {
+      @Override
+      public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
+        return users().execute(caller, request);
+      }
+
+      @Override
+      public CompletionStage<?> authorizeLargeRequest(Caller caller) {
+        return login.apply(caller);
+      }
+    };
+  }
+
+  private AuthService users() {
     return (caller, request) ->
         done(
             caller,

@@ -81,8 +81,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each method asks the store what its request says, and says what the store answers. */
+@ParameterizedClass
+@EnumSource(Http2Server.class)
 final class ServicesTest {
 
   private static final ResponseHeader HEADER =
@@ -103,7 +107,11 @@ final class ServicesTest {
           .build();
 
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture = new TransportFixture();
+  private final TransportFixture fixture;
+
+  ServicesTest(Http2Server server) {
+    fixture = new TransportFixture(server);
+  }
 
   @BeforeEach
   void start() throws IOException {

@@ -52,12 +52,20 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Streams over a real socket: watches, renewals, responses in parts. */
+@ParameterizedClass
+@EnumSource(Http2Server.class)
 final class StreamCallsTest {
 
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture = new TransportFixture();
+  private final TransportFixture fixture;
+
+  StreamCallsTest(Http2Server server) {
+    fixture = new TransportFixture(server);
+  }
 
   @BeforeEach
   void start() throws IOException {

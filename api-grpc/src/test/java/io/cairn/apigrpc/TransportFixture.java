@@ -75,14 +75,23 @@ final class TransportFixture implements AutoCloseable {
   }
 
   TransportFixture() {
-    this(256 << 20);
+    this(Http2Server.BUILT_IN);
+  }
+
+  TransportFixture(Http2Server server) {
+    this(server, 256 << 20);
+  }
+
+  TransportFixture(long clientBytes) {
+    this(Http2Server.BUILT_IN, clientBytes);
   }
 
   /** A transport whose clients may hold {@code clientBytes}. */
-  TransportFixture(long clientBytes) {
+  TransportFixture(Http2Server server, long clientBytes) {
     memory = new ClientMemory(clientBytes, memoryNanos::get, log);
     transport =
         new GrpcTransport(
+            server,
             log,
             Optional.empty(),
             Optional.empty(),

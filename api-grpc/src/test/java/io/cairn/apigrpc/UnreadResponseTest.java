@@ -29,19 +29,33 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Large responses that their clients do not read, with memory for one of them. */
+@ParameterizedClass
+@EnumSource(Http2Server.class)
 final class UnreadResponseTest {
   private static final int BUDGET_BYTES = 1 << 20;
   private static final int VALUE_BYTES = 700_000;
 
   private final ScriptedStore store = new ScriptedStore();
   private final TransportFixture fixture = new TransportFixture();
-  private final GrpcTransport transport =
-      new GrpcTransport(
-          fixture.log(), Optional.of(new GrpcSettings(1, BUDGET_BYTES, BUDGET_BYTES, 50)));
+  private final GrpcTransport transport;
   private final List<ManagedChannel> channels = new ArrayList<>();
   private InetSocketAddress address = new InetSocketAddress(0);
+
+  UnreadResponseTest(Http2Server server) {
+    transport =
+        new GrpcTransport(
+            server,
+            fixture.log(),
+            Optional.of(new GrpcSettings(1, BUDGET_BYTES, BUDGET_BYTES, 50)),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+  }
 
   @BeforeEach
   void start() throws IOException {

@@ -4,8 +4,11 @@ package io.cairn.apihttp;
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;
+import io.grpc.Status;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -14,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory for the body of one request, which is charged to its connection.
  *
- * <p>As with gRPC, a large body is not read until it is admitted, so that many large requests are
- * served in turn and not refused. A client that then stops sending loses its reservation if other
- * requests are queued.
+ * <p>As with gRPC, a large body is not read until its client has logged in and it is admitted, so
+ * that many large requests are served in turn and not refused. A client that then stops sending
+ * loses its reservation if other requests are queued.
  */
 @OnLane("event loop of the connection")
 final class BodyMemory {
@@ -26,10 +29,15 @@ final class BodyMemory {
   private static final int COPIES = 2;
 
   private final GatewayServices services;
+  private final HttpRequest request;
   private final HttpResponder response;
   private final Consumer<ApiError> refuse;
   private final MemoryCharge charge;
   private final long bytes;
+
+  /** The check of the client's login while it is in flight. */
+  private @Nullable CompletableFuture<Optional<Status>> login;
+
   private GatewayServices.@Nullable Place place;
   private @Nullable Future<?> nextCheck;
   private int size;
@@ -50,6 +58,7 @@ final class BodyMemory {
       int bytesMax,
       Consumer<ApiError> refuse) {
     this.services = services;
+    this.request = request;
     this.response = response;
     this.refuse = refuse;
     this.charge = response.newCharge();
@@ -63,7 +72,33 @@ final class BodyMemory {
       refuse.accept(ApiError.NO_MEMORY);
       return;
     }
-    if (received <= SMALL_BYTES || place != null) {
+    if (received <= SMALL_BYTES || place != null || login != null) {
+      return;
+    }
+    CompletableFuture<Optional<Status>> checked =
+        services
+            .checkLogin(GatewayHeaders.metadataOf(request), response.attributes())
+            .toCompletableFuture();
+    if (checked.isDone()) {
+      admit(checked.resultNow());
+      return;
+    }
+    login = checked;
+    response.read(false);
+    var _ = checked.thenRun(() -> response.execute(this::loginChecked));
+  }
+
+  private void loginChecked() {
+    CompletableFuture<Optional<Status>> checked = login;
+    if (checked != null && checked.isDone()) {
+      login = null;
+      admit(checked.resultNow());
+    }
+  }
+
+  private void admit(Optional<Status> refusal) {
+    if (refusal.isPresent()) {
+      refuse.accept(ApiError.of(refusal.get()));
       return;
     }
     place = services.reserve(bytes, () -> response.execute(() -> response.read(true)));
@@ -77,7 +112,7 @@ final class BodyMemory {
 
   /** Whether the body is waiting for admission, so that reading must stay paused. */
   boolean isAwaited() {
-    return place != null && !place.isTaken();
+    return login != null || (place != null && !place.isTaken());
   }
 
   private void checkLater() {
@@ -97,6 +132,7 @@ final class BodyMemory {
   /** The whole body has arrived. The caller now charges the request that it decodes from it. */
   void complete() {
     charge.close();
+    login = null;
     if (nextCheck != null) {
       nextCheck.cancel(false);
     }

@@ -13,6 +13,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.KvService;
@@ -110,6 +111,14 @@ final class LargeMessagesTest {
     if (method.getName().equals("txnElementsMax")) {
       return 16;
     }
+    if (method.getName().equals("authorizeLargeRequest")) {
+      // The check takes time, as it does for a signed token.
+      return CompletableFuture.runAsync(() -> {
+        if ("unknown".equals(((Caller) arguments[0]).token())) {
+          throw new StoreException(new Reason.InvalidAuthToken());
+        }
+      });
+    }
     if (method.getName().equals("txn")) {
       return CompletableFuture.completedFuture(
           new TxnResult(HEADER, true, List.of(new PutResult(HEADER, null))));
@@ -142,6 +151,19 @@ final class LargeMessagesTest {
   private void assertLargeValueIsTaken() throws IOException {
     Socket put = begin("PUT /kv/whole HTTP/1.1\r\nContent-Length: " + LARGE, "x".repeat(LARGE));
     assertThat(statusLine(put)).startsWith("HTTP/1.1 204 ");
+  }
+
+  @Test
+  void largeBodyOfAnUnknownClientIsRefusedBeforeItHasArrived() throws Exception {
+    start(1_000_000, 60_000);
+    String headers = " HTTP/1.1\r\nAuthorization: unknown\r\nContent-Length: 900000";
+
+    Socket value = begin("PUT /kv/key" + headers, "x".repeat(70_000));
+    Socket json = begin("POST /v3/kv/put" + headers, "{\"value\":\"" + "x".repeat(70_000));
+
+    assertThat(statusLine(value)).startsWith("HTTP/1.1 401 ");
+    assertThat(statusLine(json)).startsWith("HTTP/1.1 401 ");
+    assertLargeValueIsTaken();
   }
 
   @Test

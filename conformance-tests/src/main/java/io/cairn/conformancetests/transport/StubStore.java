@@ -166,7 +166,7 @@ final class StubStore implements StoreService {
 
   @Override
   public AuthService auth() {
-    return unasked(AuthService.class);
+    return (caller, request) -> unasked(AuthService.class).execute(caller, request);
   }
 
   private static <T> T unasked(Class<T> facet) {

@@ -28,6 +28,7 @@ import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,6 +130,19 @@ public final class AuthFacade implements AuthService {
           AuthRequest.RoleRevokePermission _ ->
           change(caller, request);
     };
+  }
+
+  /**
+   * A refusal is checked again after a read barrier: access control may just have been disabled.
+   */
+  @Override
+  public CompletableFuture<?> authorizeLargeRequest(Caller caller) {
+    Supplier<CompletableFuture<Identity>> check =
+        () -> context.callers().known(caller, CompletableFuture::completedFuture);
+    return check
+        .get()
+        .exceptionallyCompose(
+            _ -> StoreFutures.then(context.barrier().pass(caller.call()), _ -> check.get()));
   }
 
   /** Needs no majority, because operators raise the log level when the cluster has none. */

@@ -21,6 +21,7 @@ import io.cairn.spi.store.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,19 @@ final class AuthGrowthTest {
     assertThat(world.refused(execute("root", huge))).isEqualTo(new Reason.AuthStoreFull());
     assertThat(world.refused(execute("", huge))).isEqualTo(new Reason.UserEmpty());
     assertThat(appliedIndex()).isEqualTo(index);
+  }
+
+  @Test
+  void largeRequestNeedsALoginWhileAccessControlIsOn() {
+    Function<String, CompletionStage<?>> check =
+        user -> world.kernel().auth().authorizeLargeRequest(NamedCallers.caller(user));
+    assertThat(check.apply("").toCompletableFuture()).isCompleted();
+    change(new AuthRequest.UserAdd("root", "", true));
+    change(new AuthRequest.UserGrantRole("root", "root"));
+    change(new AuthRequest.Enable());
+
+    assertThat(check.apply("root").toCompletableFuture()).isCompleted();
+    assertThat(world.refused(check.apply(""))).isEqualTo(new Reason.UserEmpty());
   }
 
   private long appliedIndex() {

@@ -32,6 +32,17 @@ record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService 
     };
   }
 
+  /** Only a refusal is recorded. A request that passes is recorded when it has been read. */
+  @Override
+  public CompletionStage<?> authorizeLargeRequest(Caller caller) {
+    return auth.authorizeLargeRequest(caller)
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            recorder.record(caller, What.of("LargeRequest"), failure);
+          }
+        });
+  }
+
   @Override
   public CompletionStage<AuthResult> authorizeSetting(Caller caller, String setting, String value) {
     return recorder.call(

@@ -2,6 +2,7 @@
 package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Users, roles and permissions (V6-V10). */
@@ -9,6 +10,15 @@ import java.util.concurrent.CompletionStage;
 public interface AuthService {
   /** Executes {@code request}; the type of the result depends on the request. */
   CompletionStage<AuthResult> execute(Caller caller, AuthRequest request);
+
+  /**
+   * Checks that {@code caller} has valid credentials, if access control is on. A transport calls
+   * this before it reads a large request, so that unknown clients cannot take the memory for such
+   * requests. The request itself is checked as usual.
+   */
+  default CompletionStage<?> authorizeLargeRequest(Caller caller) {
+    return CompletableFuture.completedFuture(true);
+  }
 
   /**
    * Checks that {@code caller} may change a setting of this member that the store does not hold,

@@ -15,6 +15,7 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.function.Function;
 
@@ -25,6 +26,13 @@ public final class ServerSockets {
 
   private final ChannelGroup sockets;
   private final ChannelGroup connections;
+
+  /** Binds a listening socket. */
+  @FunctionalInterface
+  public interface Binder {
+    /** Returns a socket that is bound to {@code local}. */
+    Channel bind(SocketAddress local) throws IOException;
+  }
 
   /** Creates an empty set of sockets, which will run on {@code acceptor}. */
   public ServerSockets(EventExecutor acceptor) {
@@ -48,20 +56,25 @@ public final class ServerSockets {
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel connection) {
-            TcpKeepAlive.enable(connection);
-            connection.pipeline().addLast(handler.apply(connection));
-            var _ = connections.add(connection);
+            accept(connection, handler.apply(connection));
           }
         });
+    return bind(address, local -> await(listener.bind(local)));
+  }
+
+  /**
+   * Has {@code binder} listen on {@code address}. Its connections must be passed to {@link
+   * #accept}.
+   *
+   * @return the address with its port
+   * @throws IOException naming the address, if it cannot be bound
+   */
+  public InetSocketAddress bind(ListenAddress address, Binder binder) throws IOException {
     Path file = address.socket().orElse(null);
     try {
-      ChannelFuture bound =
-          listener.bind(file == null ? address.address() : UnixSocket.prepare(file));
-      if (!bound.awaitUninterruptibly().isSuccess()) {
-        throw new IOException(bound.cause());
-      }
-      var _ = sockets.add(bound.channel());
-      return bound.channel().localAddress() instanceof InetSocketAddress inet
+      Channel socket = binder.bind(file == null ? address.address() : UnixSocket.prepare(file));
+      var _ = sockets.add(socket);
+      return socket.localAddress() instanceof InetSocketAddress inet
           ? new InetSocketAddress(address.address().getAddress(), inet.getPort())
           : address.address();
     } catch (IOException e) {
@@ -72,6 +85,21 @@ public final class ServerSockets {
               : "listen unix " + file,
           e);
     }
+  }
+
+  /** Registers a connection that has just been accepted, and adds its first handler. */
+  public void accept(Channel connection, ChannelHandler first) {
+    TcpKeepAlive.enable(connection);
+    connection.pipeline().addLast(first);
+    var _ = connections.add(connection);
+  }
+
+  /** Waits until a socket is bound, and returns it. */
+  public static Channel await(ChannelFuture bound) throws IOException {
+    if (!bound.awaitUninterruptibly().isSuccess()) {
+      throw new IOException(bound.cause());
+    }
+    return bound.channel();
   }
 
   /** Releases the addresses. Each connection closes when its responses have been sent. */

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc;
+
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreService;
+import io.cairn.spi.tracing.RequestTracer;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthGrpc;
+import io.netty.util.concurrent.DefaultEventExecutorGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.EventExecutorGroup;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * etcd's services for an application's own gRPC server, on any transport of grpc-java.
+ *
+ * {@snippet :
+ * GrpcServices etcd = new GrpcServices(embedded.store());
+ * Server server = InProcessServerBuilder.forName("etcd").addServices(etcd.definitions()).build();
+ * }
+ *
+ * <p>Callers log in with tokens; the certificates of the application's server name no user. The
+ * application's server limits connections, calls and the size of requests. Watchers, decoded
+ * requests and unsent responses may take an eighth of the heap.
+ *
+ * <p><b>Threads.</b> Calls run on two threads of this object, so the server may use any executor.
+ */
+@ThreadSafe
+public final class GrpcServices implements AutoCloseable {
+  /** The memory for the objects of a call, without its messages. */
+  private static final int CALL_BYTES = 1024;
+
+  private final CallEnvironment environment;
+  private final ClientMemory memory;
+  private final EventExecutorGroup threads;
+  private final List<LoopQueue> loops = new ArrayList<>();
+  private final List<ServerServiceDefinition> definitions;
+
+  // Both are guarded by this.
+  private final Map<BridgedCall, LoopQueue> calls = new HashMap<>();
+  private boolean isClosed;
+
+  /** Serves {@code store}. Errors are reported to the {@link System.Logger} of this class. */
+  public GrpcServices(StoreService store) {
+    this(store, new SystemLog(), Runtime.getRuntime().maxMemory() / 8);
+  }
+
+  GrpcServices(StoreService store, EventLog log, long clientBytes) {
+    GrpcSettings settings = GrpcSettings.standard();
+    this.memory = new ClientMemory(clientBytes, System::nanoTime, log);
+    this.environment =
+        CallEnvironment.of(log, settings, Integer.MAX_VALUE, false, RequestTracer.OFF);
+    this.threads =
+        new DefaultEventExecutorGroup(
+            settings.eventLoops(), new DefaultThreadFactory("grpc-services", true));
+    for (EventExecutor thread : threads) {
+      LoopQueue loop = new LoopQueue(thread);
+      loop.execute(loop::bind);
+      loops.add(loop);
+    }
+    List<ServerServiceDefinition> services = EtcdServices.of(store, environment);
+    GatewayServices methods = new GatewayServices(store, services, environment);
+    this.definitions =
+        services.stream()
+            .filter(each -> !each.getServiceDescriptor().getName().equals(HealthGrpc.SERVICE_NAME))
+            .map(each -> bridge(each, methods))
+            .toList();
+  }
+
+  /**
+   * The services KV, Watch, Lease, Cluster, Maintenance, Auth, Lock and Election. The health
+   * service is left to the application.
+   */
+  public List<ServerServiceDefinition> definitions() {
+    return definitions;
+  }
+
+  /**
+   * Ends all calls with {@code UNAVAILABLE}, refuses further ones, and stops the threads. Call it
+   * before waiting for the server to terminate, because watches never end by themselves.
+   */
+  @Override
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+      calls.forEach((call, loop) -> loop.execute(() -> call.abort(new Reason.Stopped())));
+      calls.clear();
+    }
+    threads.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+  }
+
+  private ServerServiceDefinition bridge(ServerServiceDefinition service, GatewayServices methods) {
+    var bridged = ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
+    for (ServerMethodDefinition<?, ?> each : service.getMethods()) {
+      String name = each.getMethodDescriptor().getFullMethodName();
+      var method = Objects.requireNonNull(methods.methodWithWholeResponse(name));
+      bridged.addMethod(
+          method.getMethodDescriptor(),
+          (call, headers) -> start(method.getServerCallHandler(), call, headers));
+    }
+    return bridged.build();
+  }
+
+  /** Each call has an account of its own, because grpc-java does not tell its connection. */
+  private synchronized ServerCall.Listener<Bytes> start(
+      ServerCallHandler<Bytes, Reply> handler, ServerCall<Bytes, Reply> call, Metadata headers) {
+    if (isClosed) {
+      call.close(StatusMapping.of(new Reason.Stopped()), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    LoopQueue loop = loops.get(ThreadLocalRandom.current().nextInt(loops.size()));
+    CompletableFuture<Boolean> evicted = new CompletableFuture<>();
+    MemoryAccount account =
+        memory.open(
+            RequestMetadata.remoteAddress(call.getAttributes()),
+            CALL_BYTES,
+            () -> evicted.complete(true));
+    BridgedCall bridged =
+        new BridgedCall(call, account) {
+          @Override
+          void onEnd() {
+            account.close();
+            forget(this);
+          }
+        };
+    calls.put(bridged, loop);
+    ServerCall.Listener<Bytes> listener = bridged.start(handler, headers, environment, loop);
+    var _ = evicted.thenRunAsync(() -> bridged.abort(new Reason.ClientMemoryExhausted()), loop);
+    return listener;
+  }
+
+  private synchronized void forget(BridgedCall call) {
+    calls.remove(call);
+  }
+
+  private static final class SystemLog implements EventLog {
+    private final System.Logger logger = System.getLogger(GrpcServices.class.getName());
+
+    @Override
+    public boolean writes(Level level) {
+      return level.compareTo(Level.WARN) >= 0;
+    }
+
+    @Override
+    public void log(Level level, String message, Field... fields) {
+      if (writes(level)) {
+        StringBuilder line = new StringBuilder(message);
+        for (Field field : fields) {
+          line.append(' ').append(field.name()).append('=').append(field.value());
+        }
+        logger.log(
+            level == Level.WARN ? System.Logger.Level.WARNING : System.Logger.Level.ERROR,
+            line.toString());
+      }
+    }
+  }
+}
