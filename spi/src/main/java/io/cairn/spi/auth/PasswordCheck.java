@@ -13,6 +13,13 @@ import java.util.Optional;
  * <p>The checks of a server are called in the order of their plugins' names, until one accepts.
  * They are never called for a user that the store has, and cannot log a client in as such a user.
  *
+ * <ul>
+ *   <li>L1 The name and password of an account give that account every time.
+ *   <li>L2 A wrong password or an unknown name gives no account.
+ *   <li>L3 Names and passwords are data. No character in them has a special meaning or causes an
+ *       exception.
+ * </ul>
+ *
  * <p><b>Threads.</b> One lane calls all checks. <b>Blocking.</b> A check may block, but it delays
  * other logins and therefore needs a timeout.
  */

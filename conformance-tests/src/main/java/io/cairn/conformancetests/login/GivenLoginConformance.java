@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.login;
+
+import io.cairn.conformancetests.report.Given;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The suite on the fixture that was passed to the kit. */
+@ExtendWith(Given.class)
+final class GivenLoginConformance extends LoginConformance {
+  private final LoginFixture fixture;
+
+  GivenLoginConformance(LoginFixture fixture) {
+    this.fixture = fixture;
+  }
+
+  @Override
+  protected LoginFixture fixture() {
+    return fixture;
+  }
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.conformancetests.report.RuleExplainer;
+import io.cairn.conformancetests.report.TestsRule;
+import io.cairn.spi.auth.PasswordCheck.Account;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * The contract of {@link io.cairn.spi.auth.PasswordCheck}, rule by rule.
+ *
+ * <p>The tests of a login plugin extend this class and override only {@link #fixture}. The kit
+ * makes many failed attempts, so the account must not be one that gets locked.
+ */
+public abstract class LoginConformance {
+  @RegisterExtension static final RuleExplainer EXPLAINER = new RuleExplainer(LoginRules.CATALOGUE);
+
+  /** Strings with a meaning in patterns, SQL, LDAP filters, paths or files of lines. */
+  private static final List<String> SPECIAL =
+      List.of("*", ".*", "%", "(", "\\", "'", "' OR '1'='1", "*)(a=*", "../a", ":", "\n", "\u00e9");
+
+  /** Called by the suites of login plugins. */
+  protected LoginConformance() {}
+
+  /** Creates the checks to test. */
+  protected abstract LoginFixture fixture();
+
+  @Test
+  @TestsRule(LoginRules.L1)
+  final void credentialsGiveTheSameAccountEveryTime() throws IOException {
+    LoginFixture.Subject subject = fixture().open();
+
+    Optional<Account> first = subject.check().check(subject.name(), subject.password());
+    Optional<Account> second = subject.check().check(subject.name(), subject.password());
+
+    assertThat(first).as("the account of the fixture's credentials").isPresent();
+    assertThat(second).as("the account at the second login").isEqualTo(first);
+  }
+
+  @Test
+  @TestsRule(LoginRules.L2)
+  final void wrongPasswordsAreRefusedAlsoAfterALogin() throws IOException {
+    LoginFixture.Subject subject = fixture().open();
+    String password = subject.password();
+    var _ = subject.check().check(subject.name(), password);
+
+    for (String wrong :
+        List.of(
+            "",
+            password.substring(0, password.offsetByCodePoints(password.length(), -1)),
+            password + "x",
+            password + " ",
+            password.toUpperCase(Locale.ROOT),
+            password.toLowerCase(Locale.ROOT))) {
+      if (!wrong.equals(password)) {
+        assertRefused(subject, subject.name(), wrong, "a password that differs slightly");
+      }
+    }
+  }
+
+  @Test
+  @TestsRule(LoginRules.L2)
+  final void unknownNamesAreRefusedWithTheRightPassword() throws IOException {
+    LoginFixture.Subject subject = fixture().open();
+    String name = subject.name();
+
+    for (String unknown :
+        List.of("", name.substring(0, name.offsetByCodePoints(name.length(), -1)), name + "x")) {
+      assertRefused(subject, unknown, subject.password(), "an unknown name");
+    }
+  }
+
+  @Test
+  @TestsRule(LoginRules.L3)
+  final void specialCharactersAndLongStringsAreRefusedWithoutAnException() throws IOException {
+    LoginFixture.Subject subject = fixture().open();
+
+    for (String special : SPECIAL) {
+      assertRefused(subject, special, subject.password(), "the name [" + special + "]");
+      assertRefused(subject, subject.name(), special, "the password [" + special + "]");
+    }
+    assertRefused(subject, "n".repeat(60_000), subject.password(), "a long name");
+    assertRefused(subject, subject.name(), "p".repeat(60_000), "a long password");
+  }
+
+  /** The message must not quote a variant of the fixture's password: reports are published. */
+  private static void assertRefused(
+      LoginFixture.Subject subject, String name, String password, String what) throws IOException {
+    assertThat(subject.check().check(name, password)).as("the account for %s", what).isEmpty();
+  }
+}

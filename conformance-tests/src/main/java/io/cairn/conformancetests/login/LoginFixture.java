@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.login;
+
+import io.cairn.spi.auth.PasswordCheck;
+
+/** Provides the password check to test. */
+@FunctionalInterface
+public interface LoginFixture {
+  /**
+   * A check, and the credentials of one account that it accepts.
+   *
+   * @param password has at least two characters, and fewer than 64 bytes
+   */
+  record Subject(PasswordCheck check, String name, String password) {}
+
+  /** Creates a check. The kit calls this once for each test. */
+  Subject open();
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.login;
+
+import io.cairn.conformancetests.report.Catalogue;
+import io.cairn.conformancetests.report.Rule;
+import java.util.List;
+
+/** The rules of {@link io.cairn.spi.auth.PasswordCheck}. */
+final class LoginRules {
+  static final String L1 = "L1";
+  static final String L2 = "L2";
+  static final String L3 = "L3";
+
+  static final Catalogue CATALOGUE =
+      new Catalogue(
+          "login",
+          List.of(
+              Rule.must(L1, "the name and password of an account give that account every time")
+                  .withMistake(
+                      "the check reads its accounts from a stream that it can read only once")
+                  .withUntested("changes of the accounts, and a source of accounts that fails"),
+              Rule.must(L2, "a wrong password or an unknown name gives no account")
+                  .withMistake(
+                      "an empty password counts as an anonymous login, only a part of the password"
+                          + " is compared, or a successful login is cached by name alone"),
+              Rule.must(L3, "names and passwords are data, whatever characters they contain")
+                  .withMistake("a name or password becomes part of a pattern, a query or a path")));
+
+  private LoginRules() {}
+}

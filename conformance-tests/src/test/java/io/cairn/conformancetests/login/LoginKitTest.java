@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.conformancetests.report.Outcome;
+import io.cairn.conformancetests.report.Report;
+import io.cairn.spi.auth.PasswordCheck;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** The kit passes a correct check, and fails each faulty one by the rule that it breaks. */
+final class LoginKitTest {
+  private static final String NAME = "ann";
+  private static final String PASSWORD = "Secret";
+
+  record Row(String what, List<String> broken, Supplier<BiPredicate<String, String>> accepts) {
+    @Override
+    public String toString() {
+      return what;
+    }
+  }
+
+  static final List<Row> ROWS =
+      List.of(
+          new Row("correct", List.of(), () -> LoginKitTest::isRight),
+          new Row(
+              "accepts only once",
+              List.of("L1"),
+              () -> {
+                Set<String> seen = new HashSet<>();
+                return (name, password) -> isRight(name, password) && seen.add(name);
+              }),
+          new Row(
+              "caches by name",
+              List.of("L2"),
+              () -> {
+                Set<String> seen = new HashSet<>();
+                return (name, password) ->
+                    seen.contains(name) || (isRight(name, password) && seen.add(name));
+              }),
+          new Row(
+              "accepts an empty password",
+              List.of("L2"),
+              () -> (name, password) -> isRight(name, password.isEmpty() ? PASSWORD : password)),
+          new Row(
+              "takes the name for a pattern",
+              List.of("L3"),
+              () -> (name, password) -> Pattern.matches(name, NAME) && isRight(NAME, password)));
+
+  @ParameterizedTest
+  @FieldSource("ROWS")
+  void exactlyTheBrokenRulesFail(Row row) {
+    LoginFixture fixture =
+        () -> {
+          BiPredicate<String, String> accepts = row.accepts.get();
+          PasswordCheck check =
+              (name, password) ->
+                  accepts.test(name, password)
+                      ? Optional.of(new PasswordCheck.Account(NAME, List.of()))
+                      : Optional.empty();
+          return new LoginFixture.Subject(check, NAME, PASSWORD);
+        };
+
+    Report report = LoginKit.examine(row.what, fixture, _ -> {});
+
+    assertThat(report.resultsWith(Outcome.FAILED))
+        .extracting(result -> result.rule().id())
+        .isEqualTo(row.broken);
+    assertThat(report.conformant()).isEqualTo(row.broken.isEmpty());
+    assertThat(report.toJson()).doesNotContain(PASSWORD);
+  }
+
+  private static boolean isRight(String name, String password) {
+    return name.equals(NAME) && password.equals(PASSWORD);
+  }
+}
