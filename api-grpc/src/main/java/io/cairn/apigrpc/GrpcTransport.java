@@ -120,7 +120,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
 
   @Override
   public PluginDescriptor descriptor() {
-    return DESCRIPTOR;
+    return server == Http2Server.GRPC_JAVA ? GrpcJavaPlugin.DESCRIPTOR : DESCRIPTOR;
   }
 
   @Override

@@ -2,6 +2,7 @@
 package io.cairn.distribution.standard;
 
 import dagger.Component;
+import io.cairn.apigrpc.GrpcJavaTransportModule;
 import io.cairn.apigrpc.GrpcTransportModule;
 import io.cairn.apihttp.HttpApiModule;
 import io.cairn.authrbac.RbacModule;
@@ -22,6 +23,7 @@ public final class StandardDistribution implements Distribution {
   @Component(
       modules = {
         DropInModule.class,
+        GrpcJavaTransportModule.class,
         GrpcPeerNetworkModule.class,
         GrpcTransportModule.class,
         HttpApiModule.class,
