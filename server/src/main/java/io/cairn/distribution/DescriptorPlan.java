@@ -19,7 +19,8 @@ record DescriptorPlan(int clients, int peers, int engineFiles) {
   private static final int PROCESS = 128;
 
   /**
-   * Descriptors for log segments: up to 512 MiB while a snapshot is sent, plus preallocated ones.
+   * Descriptors for log segments: up to 512 MiB while a snapshot is sent, plus preallocated ones
+   * and those of overlapping syncs.
    */
   private static final int LOG = 48;
 

@@ -33,6 +33,13 @@ public sealed interface RaftRequests {
   /** Another lane has finished work that has no result for the core. */
   record WorkDone() implements RaftRequests {}
 
+  /**
+   * An overlapping sync of the log has completed.
+   *
+   * @param token the last persist that it has made durable; 0 if nothing was left to sync
+   */
+  record Synced(int slot, long token, long nanos) implements RaftRequests {}
+
   /** Another lane has finished work with this result. */
   record Outcome(Input input) implements RaftRequests {}
 

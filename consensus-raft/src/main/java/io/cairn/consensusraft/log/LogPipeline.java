@@ -6,8 +6,10 @@ import io.cairn.consensusraft.inbox.Inbox;
 import io.cairn.consensusraft.inbox.RaftRequests;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class LogPipeline {
   private final Supplier<Lane> logLane;
   private final Supplier<Lane> applyLane;
+  private final Scheduler scheduler;
+  private final List<Lane> syncLanes = new ArrayList<>();
   private final Inbox inbox;
   private List<Input> outcomes = new ArrayList<>();
   private List<Input> taken = new ArrayList<>();
@@ -30,7 +34,9 @@ public final class LogPipeline {
   private int inFlight;
 
   /** Lanes are created when they are first needed: a single member never needs them. */
-  public LogPipeline(Supplier<Lane> logLane, Supplier<Lane> applyLane, Inbox inbox) {
+  public LogPipeline(
+      Supplier<Lane> logLane, Supplier<Lane> applyLane, Scheduler scheduler, Inbox inbox) {
+    this.scheduler = scheduler;
     this.logLane = logLane;
     this.applyLane = applyLane;
     this.inbox = inbox;
@@ -58,6 +64,31 @@ public final class LogPipeline {
 
   public void onLog(Task task) {
     run(logLane, task);
+  }
+
+  /**
+   * After a delay, runs {@code write} on the log lane, and then the sync that it returns on the
+   * lane of {@code slot}. Work must not be inline.
+   */
+  void sync(int slot, long delayNanos, Supplier<Supplier<RaftRequests.Synced>> write) {
+    while (syncLanes.size() <= slot) {
+      syncLanes.add(scheduler.lane("log-sync-" + syncLanes.size()));
+    }
+    Lane lane = syncLanes.get(slot);
+    Runnable task =
+        () -> {
+          Supplier<RaftRequests.Synced> sync = write.get();
+          AtomicReference<RaftRequests.Synced> result = new AtomicReference<>();
+          lane.execute(() -> result.set(sync.get()));
+          // In simulated time, the duration of a task passes only before the next task of its lane.
+          lane.execute(() -> inbox.report(result.get()));
+        };
+    inFlight++;
+    if (delayNanos > 0) {
+      scheduler.after(delayNanos, logLane.get(), task);
+    } else {
+      logLane.get().execute(task);
+    }
   }
 
   public void onApply(Task task) {

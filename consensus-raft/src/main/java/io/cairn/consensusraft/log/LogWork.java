@@ -9,6 +9,8 @@ import io.cairn.consensusraft.core.Effects.Page;
 import io.cairn.consensusraft.core.Effects.Persist;
 import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.Input;
+import io.cairn.consensusraft.inbox.RaftRequests;
+import io.cairn.consensusraft.wal.PendingSync;
 import io.cairn.consensusraft.wal.Wal;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
@@ -17,7 +19,10 @@ import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.TimeSource;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +49,17 @@ public final class LogWork {
   // the bytes that the core lets proposals and followers have in flight.
   private final ConcurrentLinkedQueue<Persist> queue = new ConcurrentLinkedQueue<>();
 
+  /** The overlapping syncs that the log does not know to be complete, by token. */
+  private final TreeMap<Long, PendingSync> unconfirmed = new TreeMap<>();
+
+  /** The token of the last persist that was appended, and of the last one that got a sync. */
+  private long appendedToken;
+
+  private long coveredToken;
+
+  // Written by the log lane, read by the raft lane.
+  private volatile long lastSyncNanos;
+
   public LogWork(
       Wal wal,
       EventLog events,
@@ -69,40 +85,96 @@ public final class LogWork {
    * queue. There is a call for each persist, so none is left over.
    */
   public @Nullable Input persist() {
-    Persist persist = queue.poll();
-    if (persist == null) {
-      return null;
-    }
-    long token = persist.token();
     long begun = time.nanos();
     try {
-      for (long bytes = 0;
-          persist != null;
-          persist = bytes < Scale.bytes(SYNC_BYTES) ? queue.poll() : null) {
-        wal.append(persist);
-        origins.note(persist.entries());
-        token = persist.token();
-        for (Entry entry : persist.entries()) {
-          bytes += entry.weight();
-        }
+      append(Scale.bytes(SYNC_BYTES));
+      if (appendedToken == coveredToken) {
+        return null;
       }
+      coveredToken = appendedToken;
       wal.write();
       long written = time.nanos();
       wal.sync();
       metrics.logWrites.record(written - begun);
-      metrics.logSyncs.record(time.nanos() - written);
-      if (observer != null) {
-        observer.synced(token);
-      }
+      lastSyncNanos = synced(coveredToken, written);
     } catch (IOException e) {
-      throw exit.fail("cannot write the log; its content is unknown, so the member stops", e);
+      throw cannotWrite(e);
     }
-    return new Input.Persisted(token);
+    return new Input.Persisted(coveredToken);
+  }
+
+  /**
+   * Writes all queued persists, and returns their sync for the lane of {@code slot} to run.
+   *
+   * @param durableToken the highest token that the raft lane knows to be durable
+   */
+  Supplier<RaftRequests.Synced> beginSync(int slot, long durableToken) {
+    Map<Long, PendingSync> completed = unconfirmed.headMap(durableToken, true);
+    completed.values().forEach(wal::synced);
+    completed.clear();
+    long begun = time.nanos();
+    PendingSync sync;
+    try {
+      append(Long.MAX_VALUE);
+      if (appendedToken == coveredToken) {
+        return () -> new RaftRequests.Synced(slot, 0, 0);
+      }
+      sync = wal.beginSync(slot);
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+    long token = appendedToken;
+    coveredToken = token;
+    unconfirmed.put(token, sync);
+    metrics.logWrites.record(time.nanos() - begun);
+    return () -> {
+      long started = time.nanos();
+      try {
+        sync.run();
+      } catch (IOException e) {
+        throw cannotWrite(e);
+      }
+      return new RaftRequests.Synced(slot, token, synced(token, started));
+    };
+  }
+
+  /** Appends queued persists. All other work does this first, so that it keeps its order. */
+  private void append(long bytesMax) throws IOException {
+    long bytes = 0;
+    while (bytes < bytesMax && !queue.isEmpty()) {
+      Persist persist = queue.remove();
+      wal.append(persist);
+      origins.note(persist.entries());
+      appendedToken = persist.token();
+      for (Entry entry : persist.entries()) {
+        bytes += entry.weight();
+      }
+    }
+  }
+
+  /** Reports a completed sync, and returns its duration; any thread. */
+  private long synced(long token, long begunNanos) {
+    long nanos = time.nanos() - begunNanos;
+    metrics.logSyncs.record(nanos);
+    if (observer != null) {
+      observer.synced(token);
+    }
+    return nanos;
+  }
+
+  private RuntimeException cannotWrite(IOException cause) {
+    throw exit.fail("cannot write the log; its content is unknown, so the member stops", cause);
+  }
+
+  /** The duration of the latest sync of {@link #persist}; any thread. */
+  long lastSyncNanos() {
+    return lastSyncNanos;
   }
 
   /** Records that the whole log is durable, if nothing is being written. */
   public @Nullable Input seal(long commit) {
     try {
+      append(Long.MAX_VALUE);
       wal.seal(commit);
     } catch (IOException e) {
       throw exit.fail("cannot seal the log; its content is unknown, so the member stops", e);
@@ -123,8 +195,9 @@ public final class LogWork {
    * Removes segments whose entries are not needed, and keeps entries for followers up to a bound.
    */
   @Nullable Input cut(Cut wanted, Configuration membership) {
-    long before = wal.cutIndex();
     try {
+      append(Long.MAX_VALUE);
+      long before = wal.cutIndex();
       long bound = Math.max(wanted.should, wal.endBefore(wanted.bytesMax));
       long cut = wal.cut(Math.min(wanted.may, bound), membership);
       if (cut == before) {
@@ -146,6 +219,7 @@ public final class LogWork {
   public Input page(Page page) {
     long previous = page.from() - 1;
     try {
+      append(Long.MAX_VALUE);
       if (previous < wal.cutIndex()) {
         return new Input.Paged(page.to(), previous, 0, List.of());
       }

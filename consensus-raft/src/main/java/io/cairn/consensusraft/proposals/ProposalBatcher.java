@@ -27,6 +27,10 @@ import java.util.List;
 public final class ProposalBatcher {
   private static final int BATCHES_MAX = 3;
 
+  /** While syncs overlap, a batch that waited for a commit would miss the next sync. */
+  private static final int OVERLAPPING_BATCHES_MAX = 32;
+
+  private int batchesMax = BATCHES_MAX;
   private List<Bytes> payloads = new ArrayList<>();
   private List<Proposal> proposals = new ArrayList<>();
   private long bytes;
@@ -52,7 +56,8 @@ public final class ProposalBatcher {
   /**
    * Updates the uncommitted batches after a step of the core; a member that does not lead has none.
    */
-  public void stepped(RoleView role) {
+  public void stepped(RoleView role, boolean syncsOverlap) {
+    batchesMax = syncsOverlap ? OVERLAPPING_BATCHES_MAX : BATCHES_MAX;
     leads = role.kind() == RoleKind.LEADER;
     commit = role.commit();
     if (!leads) {
@@ -65,7 +70,7 @@ public final class ProposalBatcher {
 
   /** Whether further proposals wait until a batch is full. */
   public boolean isOn() {
-    return ends.size() >= BATCHES_MAX;
+    return ends.size() >= batchesMax;
   }
 
   /** Whether the batch has to be proposed. */

@@ -223,7 +223,10 @@ public final class RaftConsensus implements Consensus, MetricSource {
             new RaftLoop.Log(
                 logWork,
                 new LogPipeline(
-                    new LazyLane(scheduler, "log"), new LazyLane(scheduler, "apply"), inbox),
+                    new LazyLane(scheduler, "log"),
+                    new LazyLane(scheduler, "apply"),
+                    scheduler,
+                    inbox),
                 membership),
             inbox,
             new RaftLoop.Network(

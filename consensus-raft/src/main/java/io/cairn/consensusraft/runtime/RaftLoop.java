@@ -20,6 +20,7 @@ import io.cairn.consensusraft.log.CommittedRun;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.log.LogPipeline;
 import io.cairn.consensusraft.log.LogSealer;
+import io.cairn.consensusraft.log.LogSyncs;
 import io.cairn.consensusraft.log.LogWork;
 import io.cairn.consensusraft.log.PendingInstall;
 import io.cairn.consensusraft.proposals.ForwardedProposals;
@@ -70,6 +71,7 @@ final class RaftLoop {
   private final LeadershipTransfer leadershipTransfer;
   private final LogCompactor compactor;
   private final LogSealer logSealer;
+  private final LogSyncs syncs;
   private final SnapshotTransfers exchange;
   private final PendingInstall pendingInstall;
   private final IncarnationGuard incarnationGuard;
@@ -125,6 +127,7 @@ final class RaftLoop {
         new ForwardedProposals(core, peers, limits.payloadBytesMax(), core.role().term());
     this.compactor = new LogCompactor(core, machine, log.work(), logPipeline, limits.kept());
     this.logSealer = new LogSealer(log.work(), logPipeline, time);
+    this.syncs = new LogSyncs(log.work(), logPipeline, time);
     this.exchange = network.exchange();
     this.pendingInstall = new PendingInstall(core, exchange, logPipeline, membership);
     this.incarnationGuard = network.incarnationGuard();
@@ -320,7 +323,15 @@ final class RaftLoop {
       case RaftRequests.WorkDone _ -> logPipeline.done();
       case RaftRequests.Outcome outcome -> {
         logPipeline.done();
-        inputs.add(outcome.input());
+        if (syncs.isNews(outcome.input())) {
+          inputs.add(outcome.input());
+        }
+      }
+      case RaftRequests.Synced synced -> {
+        Input persisted = syncs.completed(synced);
+        if (persisted != null) {
+          inputs.add(persisted);
+        }
       }
     }
   }
@@ -341,6 +352,7 @@ final class RaftLoop {
   private void runOutcomes() {
     while (!stopped) {
       List<Input> outcomes = logPipeline.takeOutcomes();
+      outcomes.removeIf(outcome -> !syncs.isNews(outcome));
       if (outcomes.isEmpty() && core.role().kind() == RoleKind.LEADER) {
         outcomes = own.unpark();
       }
@@ -370,8 +382,8 @@ final class RaftLoop {
     }
     // Before sending any message after which another member could answer clients: see tryReadIndex.
     notifyStateMachine(statusPublisher.update(effects.role()));
-    proposalBatcher.stepped(effects.role());
-    logPipeline.soleMember(core.configuration().members().size() <= 1);
+    proposalBatcher.stepped(effects.role(), syncs.overlaps());
+    logPipeline.soleMember(core.configuration().members().size() <= 1 && !syncs.overlaps());
     durableOutbox.send(effects.send());
     if (!effects.dropped().isEmpty()) {
       handleDropped(effects.dropped());
@@ -381,8 +393,7 @@ final class RaftLoop {
     Effects.Persist persist = effects.persist();
     if (persist != null) {
       logSealer.persisting();
-      log.enqueue(persist);
-      logPipeline.onLog(log::persist);
+      syncs.persist(persist);
       // A single member applies a persisted entry within this call, so no deadline is needed.
       if (!logPipeline.isInline()) {
         own.watch(persist.entries());

@@ -33,6 +33,12 @@ import java.util.concurrent.atomic.LongAdder;
  */
 @OnLane("log")
 public final class Wal implements AutoCloseable {
+  /** The maximum number of {@linkplain #beginSync concurrent syncs}. */
+  public static final int SYNCS_MAX = 6;
+
+  private static final int PAGE_BYTES = 4096;
+  private static final byte[] PADDING = new byte[PAGE_BYTES];
+
   // Larger persists take several writes before their one sync.
   private static final int BUFFER_BYTES = 4 << 20;
   private static final int INITIAL_BUFFER_BYTES = 256 << 10;
@@ -41,6 +47,7 @@ public final class Wal implements AutoCloseable {
   private final WalIdentity identity;
   private final SegmentPreparer preparer;
   private final BatchWriter writer = new BatchWriter(Scale.bytes(INITIAL_BUFFER_BYTES));
+  private final SyncHandles handles;
   private final RunIndex runs;
   private RecoveredLog recovered;
 
@@ -73,11 +80,13 @@ public final class Wal implements AutoCloseable {
   private Configuration configuration;
 
   private Wal(
+      Disk disk,
       WalOptions options,
       WalIdentity identity,
       SegmentPreparer preparer,
       WalRecovery recovery,
       RecoveredLog recovered) {
+    this.handles = new SyncHandles(disk);
     this.options = options;
     this.identity = identity;
     this.preparer = preparer;
@@ -140,7 +149,7 @@ public final class Wal implements AutoCloseable {
       preparer.adopt(recovery.highestSequence() + 1, recovery.unusedSegments());
       preparer.start(1);
       isOpen = true;
-      return new Wal(options, identity, preparer, recovery, recovered);
+      return new Wal(disk, options, identity, preparer, recovery, recovered);
     } finally {
       if (!isOpen) {
         preparer.close();
@@ -245,6 +254,42 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
+   * Writes the buffer, and returns a sync for another thread to run. The log must not be empty.
+   *
+   * @param slot a number below {@link #SYNCS_MAX} that no sync in flight has
+   */
+  public PendingSync beginSync(int slot) throws IOException {
+    fillPage();
+    write();
+    if (!obsolete.isEmpty()) {
+      sync();
+    }
+    return new PendingSync(handles.of(current(), slot), new Position(current().sequence(), offset));
+  }
+
+  /** Notes that a sync has completed, so that later batches can record that. */
+  public void synced(PendingSync completed) {
+    if (completed.end().compareTo(durable) > 0) {
+      durable = completed.end();
+    }
+  }
+
+  /**
+   * Pads the open batch to the end of a page. The system writes a page only after its former write
+   * has completed, so syncs of batches that share a page would not overlap.
+   */
+  private void fillPage() {
+    long end = offset + writer.size();
+    int page = Math.max(WalFormat.FRAME_HEADER_BYTES, Scale.bytes(PAGE_BYTES));
+    int length = Math.floorMod(-(end + WalFormat.FRAME_HEADER_BYTES), page);
+    if (batchOpen
+        && end % page != 0
+        && end + WalFormat.frameBytes(length) <= options.segmentBytes()) {
+      writer.add(WalFormat.SEAL, (byte) 0, (byte) 0, hardState.term(), 0, PADDING, 0, length);
+    }
+  }
+
+  /**
    * Records that the whole log is durable, unless the last record says so already.
    *
    * @param commitIndex the current one
@@ -339,6 +384,7 @@ public final class Wal implements AutoCloseable {
   @Override
   public void close() throws IOException {
     preparer.close();
+    handles.close();
     segments.addAll(obsolete);
     for (Segment segment : segments) {
       segment.file().close();

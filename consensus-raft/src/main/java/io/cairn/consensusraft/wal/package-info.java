@@ -36,7 +36,8 @@
  * batch written when the log has been idle for a moment and at shutdown, records it for everything.
  * When opening finds an invalid record, there are two cases. If a valid batch shows that the record
  * had been durable, the log is damaged: it refuses to open, naming file and offset. Otherwise the
- * record is the torn end of the last write, which was never acknowledged, and is removed.
+ * record belongs to the writes that were in flight, which were never acknowledged. It is removed
+ * with everything after it.
  *
  * <p>Start reading at {@link io.cairn.consensusraft.wal.Wal}, then {@code WalRecovery}.
  */

@@ -29,7 +29,7 @@ final class ProposalBatcherTest {
       proposalBatcher.add(new Command("batch up to " + end));
       assertThat(proposalBatcher.isDue()).isTrue();
       proposalBatcher.take();
-      proposalBatcher.stepped(leading(0));
+      proposalBatcher.stepped(leading(0), false);
       proposalBatcher.taken(end);
     }
   }
@@ -39,7 +39,7 @@ final class ProposalBatcherTest {
     proposeThreeBatches();
 
     proposalBatcher.add(new Command("a"));
-    proposalBatcher.stepped(leading(9));
+    proposalBatcher.stepped(leading(9), false);
 
     assertThat(proposalBatcher.isDue()).isFalse();
     assertThat(proposalBatcher.isOn()).isTrue();
@@ -53,7 +53,7 @@ final class ProposalBatcherTest {
     proposalBatcher.add(first);
     proposalBatcher.add(second);
 
-    proposalBatcher.stepped(leading(10));
+    proposalBatcher.stepped(leading(10), false);
 
     assertThat(proposalBatcher.isDue()).isTrue();
     assertThat(proposalBatcher.take().origins()).isEqualTo(List.of(first, second));
@@ -72,7 +72,7 @@ final class ProposalBatcherTest {
   @Test
   void batchesCommittedInTheirStepAreNotCounted() {
     for (int end = 10; end <= 30; end += 10) {
-      proposalBatcher.stepped(leading(end));
+      proposalBatcher.stepped(leading(end), false);
       proposalBatcher.taken(end);
     }
 
@@ -84,7 +84,7 @@ final class ProposalBatcherTest {
     proposeThreeBatches();
 
     proposalBatcher.add(new Command("a"));
-    proposalBatcher.stepped(following());
+    proposalBatcher.stepped(following(), false);
     proposalBatcher.taken(40);
 
     assertThat(proposalBatcher.isDue()).isTrue();

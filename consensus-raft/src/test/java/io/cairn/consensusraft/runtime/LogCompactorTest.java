@@ -66,7 +66,8 @@ final class LogCompactorTest {
     TestMachine machine = new TestMachine(disk, AppliedPoint.ZERO);
     machine.durable = Long.MAX_VALUE;
     LogPipeline inline =
-        new LogPipeline(() -> lane, () -> lane, new Inbox(lane, () -> {}, 1 << 20, 100));
+        new LogPipeline(
+            () -> lane, () -> lane, new VirtualTime(), new Inbox(lane, () -> {}, 1 << 20, 100));
     compactor = new LogCompactor(core, machine, log, inline, KEPT);
   }
 

@@ -64,6 +64,11 @@ final class LogScript {
   private Wal wal;
   private long token;
 
+  /** An overlapping sync, and the state that it makes durable. */
+  private record InFlight(PendingSync sync, Model covered) {}
+
+  private final TreeMap<Integer, InFlight> inFlight = new TreeMap<>();
+
   /** The states that a crash may leave: that of the last sync, and those appended since. */
   final List<Model> possible = new ArrayList<>();
 
@@ -83,6 +88,7 @@ final class LogScript {
 
   private Wal open() throws IOException {
     background.clear();
+    inFlight.clear();
     return Wal.open(disk, OPTIONS, IDENTITY, background, new SilentLog(), 0);
   }
 
@@ -155,7 +161,7 @@ final class LogScript {
 
   /** Performs one random operation. */
   void anything() throws IOException {
-    switch (dice.nextInt(12)) {
+    switch (dice.nextInt(18)) {
       case 0, 1, 2, 3, 4 -> {
         append();
         sync();
@@ -170,6 +176,7 @@ final class LogScript {
       case 8 -> background.runAll();
       case 9 -> cut();
       case 10 -> readBack();
+      case 11, 12, 13, 14, 15, 16 -> overlap(dice.nextInt(Wal.SYNCS_MAX / 2));
       default -> {
         if (dice.nextInt(4) == 0) {
           installSnapshot();
@@ -252,6 +259,19 @@ final class LogScript {
     Model durable = latest();
     possible.clear();
     possible.add(durable);
+  }
+
+  /** Begins a sync in a slot, or completes the one that is in flight there. */
+  private void overlap(int slot) throws IOException {
+    InFlight running = inFlight.remove(slot);
+    if (running == null) {
+      append();
+      inFlight.put(slot, new InFlight(wal.beginSync(slot), latest()));
+    } else {
+      running.sync().run();
+      wal.synced(running.sync());
+      possible.subList(0, Math.max(0, possible.indexOf(running.covered()))).clear();
+    }
   }
 
   private void cut() throws IOException {

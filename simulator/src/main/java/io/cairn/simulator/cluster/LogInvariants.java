@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -295,21 +296,23 @@ public final class LogInvariants {
     @Override
     public void synced(long token) {
       check(
-          token <= askedToken && token > lastSync(),
+          token <= askedToken,
           "O2",
-          () -> member + " syncs out of order: " + token);
+          () -> member + " syncs a persist that was not issued: " + token);
       // If the result of the sync is invisible until it completes, the power may fail until then.
       syncs.add(new Sync(token, member.life().isInvisible() ? queue.now() : Long.MIN_VALUE));
       settle();
     }
 
-    private long lastSync() {
-      return syncs.isEmpty() ? durableToken : syncs.getLast().token();
-    }
-
     private void settle() {
-      while (!syncs.isEmpty() && syncs.getFirst().atNanos() <= queue.eventTime()) {
-        durableToken = syncs.removeFirst().token();
+      // Overlapping syncs complete in any order.
+      for (Iterator<Sync> each = syncs.iterator(); each.hasNext(); ) {
+        Sync sync = each.next();
+        if (sync.atNanos() > queue.eventTime()) {
+          continue;
+        }
+        each.remove();
+        durableToken = Math.max(durableToken, sync.token());
         while (!pending.isEmpty() && pending.getFirst().token() <= durableToken) {
           Persist persist = pending.removeFirst();
           durable.take(persist);

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberLife implements Scheduler, TimeSource, ProcessExit, EventLog {
   // The name that the consensus engine gives to its log lane.
   private static final String LOG_LANE = "log";
+  private static final String SYNC_LANES = "log-sync";
   private static final String CONSENSUS_LANE = "raft";
 
   /** The wall-clock time at which the simulation begins. */
@@ -111,12 +112,12 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
 
   /**
    * Whether the effects of the running task are invisible until its duration is over. That holds
-   * for the log lane, in those runs in which the consensus lane waits for it. Elsewhere others may
-   * see a result at once, as if it had taken no time.
+   * for the lanes of overlapping syncs, and for the log lane in those runs in which the consensus
+   * lane waits for it. Elsewhere others may see a result at once, as if it had taken no time.
    */
   public boolean isInvisible() {
     SimulatedLane lane = running;
-    return waitsForLog && lane != null && lane.isLog;
+    return lane != null && (lane.name().startsWith(SYNC_LANES) || (waitsForLog && lane.isLog));
   }
 
   /** Whether the process is paused. */

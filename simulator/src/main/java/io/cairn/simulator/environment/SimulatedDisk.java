@@ -71,6 +71,10 @@ public final class SimulatedDisk implements Disk {
   private TreeMap<String, FileContent> names = new TreeMap<>();
   private TreeMap<String, FileContent> durableNames = new TreeMap<>();
   private final List<NameChange> nameChanges = new ArrayList<>();
+
+  /** One disk in three is as slow as a cloud volume, on which the log overlaps its syncs. */
+  private final int slowness;
+
   private Health health = Health.GOOD;
   private long capacityBytes = Long.MAX_VALUE;
   private long epoch;
@@ -86,6 +90,7 @@ public final class SimulatedDisk implements Disk {
   public SimulatedDisk(EventQueue queue, Rng rng) {
     this.queue = queue;
     this.rng = rng;
+    this.slowness = rng.split("speed").below(3) == 0 ? 8 : 1;
   }
 
   /** Changes the properties of the disk. */
@@ -359,7 +364,7 @@ public final class SimulatedDisk implements Disk {
   private void beginSync(String path) throws IOException {
     operation();
     boolean slow = health.slowSyncs() > 0 && rng.below(1000) < health.slowSyncs();
-    long about = slow ? health.slowSyncNanos() : health.syncNanos();
+    long about = slow ? health.slowSyncNanos() : health.syncNanos() * slowness;
     queue.elapse(about / 2 + (about == 0 ? 0 : Long.remainderUnsigned(rng.next(), about)));
     if (health.syncErrors() > 0 && rng.below(10_000) < health.syncErrors()) {
       failedSyncs++;

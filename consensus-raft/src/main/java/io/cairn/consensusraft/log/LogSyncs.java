@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensusraft.log;
+
+import io.cairn.consensusraft.core.Effects.Persist;
+import io.cairn.consensusraft.core.Input;
+import io.cairn.consensusraft.inbox.RaftRequests;
+import io.cairn.consensusraft.wal.Wal;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.TimeSource;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes persists durable, with one sync at a time or, if {@link SyncPolicy} says so, with several.
+ *
+ * <p>A sync covers everything that was written before it began. Syncs may therefore complete in any
+ * order, and the highest token counts.
+ */
+@OnLane("raft")
+public final class LogSyncs {
+  private final LogWork log;
+  private final LogPipeline pipeline;
+  private final TimeSource time;
+  private final SyncPolicy policy;
+  private final BitSet busySlots = new BitSet();
+
+  /** When the latest overlapping sync takes the queued persists. This may be in the future. */
+  private long beginsAt;
+
+  /** Whether persists are queued that no sync will take, because all slots were busy. */
+  private boolean waitsForSlot;
+
+  private long durableToken;
+
+  /** Begins with one sync at a time. */
+  public LogSyncs(LogWork log, LogPipeline pipeline, TimeSource time) {
+    this.log = log;
+    this.pipeline = pipeline;
+    this.time = time;
+    this.beginsAt = time.nanos();
+    this.policy = new SyncPolicy(beginsAt);
+  }
+
+  /** Whether syncs overlap, which requires separate lanes even for a single member. */
+  public boolean overlaps() {
+    return policy.overlaps();
+  }
+
+  /** Queues a persist, and has it synced. */
+  public void persist(Persist persist) {
+    log.enqueue(persist);
+    if (policy.overlaps() && !pipeline.isInline()) {
+      overlap();
+    } else {
+      pipeline.onLog(log::persist);
+    }
+  }
+
+  private void overlap() {
+    long now = time.nanos();
+    if (!busySlots.isEmpty() && beginsAt - now > 0) {
+      return; // That sync has yet to take the queue.
+    }
+    int slot = busySlots.nextClearBit(0);
+    waitsForSlot = slot == Wal.SYNCS_MAX;
+    if (!waitsForSlot) {
+      long delay = busySlots.isEmpty() ? 0 : Math.max(0, beginsAt + policy.gapNanos() - now);
+      long known = durableToken;
+      beginsAt = now + delay;
+      busySlots.set(slot);
+      pipeline.sync(slot, delay, () -> log.beginSync(slot, known));
+    }
+  }
+
+  /** An overlapping sync has completed. Returns the input for the core, if it has news. */
+  public @Nullable Input completed(RaftRequests.Synced synced) {
+    pipeline.done();
+    busySlots.clear(synced.slot());
+    boolean isNews = synced.token() > durableToken;
+    durableToken = Math.max(durableToken, synced.token());
+    if (synced.token() != 0) {
+      policy.synced(true, synced.nanos(), time.nanos());
+    }
+    if (waitsForSlot) {
+      overlap();
+    }
+    return isNews ? new Input.Persisted(durableToken) : null;
+  }
+
+  /** Whether the outcome of work on the log is news, and not overtaken by an overlapping sync. */
+  public boolean isNews(Input outcome) {
+    if (!(outcome instanceof Input.Persisted(long token))) {
+      return true;
+    }
+    policy.synced(false, log.lastSyncNanos(), time.nanos());
+    boolean isNews = token > durableToken;
+    durableToken = Math.max(durableToken, token);
+    return isNews;
+  }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensusraft.log;
+
+import io.cairn.consensusraft.wal.Wal;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import java.util.Arrays;
+
+/**
+ * Decides from the durations of syncs whether several should be in flight.
+ *
+ * <p>With one sync at a time, a write waits for the sync in flight and then for its own.
+ * Overlapping them avoids the first wait. That pays only on a slow disk, and only if the disk works
+ * on several syncs at once. This class measures both, and assumes neither.
+ */
+@OnLane("raft")
+final class SyncPolicy {
+  /** Below this duration, the additional threads cost about as much as the wait. */
+  private static final long SLOW_NANOS = 1_000_000;
+
+  /** Allows for two operations per sync on a volume of 3000 operations per second. */
+  private static final long GAP_NANOS_MIN = 700_000;
+
+  /** A write waits for at most this fraction of a sync before its own begins. */
+  private static final int GAPS_PER_SYNC = Wal.SYNCS_MAX - 1;
+
+  /** How long syncs stay serial after overlapping has made them slower. */
+  static final long RETRY_NANOS = 10_000_000_000L;
+
+  static final int WINDOW = 31;
+
+  private final long[] window = new long[Scale.count(WINDOW)];
+  private int samples;
+  private boolean overlaps;
+  private long serialNanos;
+  private long retryAt;
+
+  SyncPolicy(long now) {
+    retryAt = now;
+  }
+
+  boolean overlaps() {
+    return overlaps;
+  }
+
+  /** The minimum time between the beginnings of two overlapping syncs. */
+  long gapNanos() {
+    return Math.max(GAP_NANOS_MIN, serialNanos / GAPS_PER_SYNC);
+  }
+
+  /** Records a sync. A sync that began before the last decision is ignored. */
+  void synced(boolean overlapped, long nanos, long now) {
+    if (overlapped != overlaps) {
+      return;
+    }
+    window[samples++] = nanos;
+    if (samples < window.length) {
+      return;
+    }
+    samples = 0;
+    Arrays.sort(window);
+    long median = window[window.length / 2];
+    if (!overlaps) {
+      serialNanos = median;
+      // Even the fastest sync must be slow: a fast disk on a busy machine has many slow ones.
+      overlaps = window[0] >= SLOW_NANOS && now - retryAt >= 0;
+    } else if (median > serialNanos + serialNanos / 2) {
+      overlaps = false; // Serial syncs have the same latency, with fewer operations.
+      retryAt = now + Scale.nanos(RETRY_NANOS);
+    } else if (median < Math.max(SLOW_NANOS, serialNanos / 2)) {
+      overlaps = false; // The disk has become faster, and is measured again.
+    }
+  }
+}

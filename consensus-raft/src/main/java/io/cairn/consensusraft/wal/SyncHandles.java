@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensusraft.wal;
+
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.DiskFile;
+import io.cairn.spi.environment.OnLane;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A separate open file for each sync that may be in flight.
+ *
+ * <p>Linux reports a failed write-back once to each file that was open when the failure was first
+ * reported. If concurrent syncs shared a file, one could receive the error while another reported
+ * success for the lost data. All files of a segment are therefore opened before the first is used.
+ */
+@OnLane("log")
+final class SyncHandles implements AutoCloseable {
+  private final Disk disk;
+
+  /** The file that each slot used last; its sync may still be in flight. */
+  private final @Nullable DiskFile[] used = new DiskFile[Wal.SYNCS_MAX];
+
+  /** The files of the current segment that their slots have not used yet. */
+  private final @Nullable DiskFile[] fresh = new DiskFile[Wal.SYNCS_MAX];
+
+  private long sequence = -1;
+
+  SyncHandles(Disk disk) {
+    this.disk = disk;
+  }
+
+  /** The file of {@code segment} for a slot that has no sync in flight. */
+  DiskFile of(Segment segment, int slot) throws IOException {
+    if (segment.sequence() != sequence) {
+      sequence = segment.sequence();
+      for (int i = 0; i < fresh.length; i++) {
+        close(fresh, i);
+        fresh[i] = disk.open(segment.path());
+      }
+    }
+    if (fresh[slot] != null) {
+      close(used, slot);
+      used[slot] = fresh[slot];
+      fresh[slot] = null;
+    }
+    return Objects.requireNonNull(used[slot]);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (int i = 0; i < used.length; i++) {
+      close(used, i);
+      close(fresh, i);
+    }
+  }
+
+  private static void close(@Nullable DiskFile[] files, int slot) throws IOException {
+    DiskFile file = files[slot];
+    files[slot] = null;
+    if (file != null) {
+      file.close();
+    }
+  }
+}
