@@ -32,11 +32,8 @@ final class MemberHome implements AutoCloseable {
   private static final int REQUEST_ELECTIONS = 2;
   private static final int REQUEST_MILLIS = 5_000;
 
-  /**
-   * About half of a gigabit link, so that a snapshot transfer leaves network and CPU capacity for
-   * clients.
-   */
-  private static final long SNAPSHOT_BYTES_PER_SECOND_MAX = 64L << 20;
+  /** The sender also pauses in favour of clients, so this rate is reached only when it is idle. */
+  private static final long SNAPSHOT_BYTES_PER_SECOND_MAX = 1L << 30;
 
   private final ServerConfig config;
   private final FileDisk disk;

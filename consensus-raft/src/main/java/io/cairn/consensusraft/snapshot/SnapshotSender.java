@@ -120,7 +120,6 @@ final class SnapshotSender {
       fail(outgoingTransfer, e);
       return;
     }
-    transferThrottle.begin(time.nanos());
     pump(outgoingTransfer);
   }
 

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 final class TransferThrottleTest {
   private static final long MILLI = 1_000_000;
 
-  /** A time at which the first transfer has reached its full rate. */
   private static final long LATER = 60_000 * MILLI;
 
   // A part of a thousand bytes takes a millisecond at the maximum rate.
@@ -32,31 +31,6 @@ final class TransferThrottleTest {
   }
 
   @Test
-  void rateStartsLowAndDoublesEverySecond() {
-    assertThat(waitOfAPartAfterSeconds(0)).isEqualTo(16 * MILLI);
-    assertThat(waitOfAPartAfterSeconds(1)).isEqualTo(8 * MILLI);
-    assertThat(waitOfAPartAfterSeconds(3)).isEqualTo(2 * MILLI);
-    assertThat(waitOfAPartAfterSeconds(4)).isEqualTo(MILLI);
-    assertThat(waitOfAPartAfterSeconds(5)).isEqualTo(MILLI);
-  }
-
-  @Test
-  void eachTransferStartsAtLowRate() {
-    transferThrottle.begin(LATER);
-
-    transferThrottle.sent(1_000, LATER, LATER);
-
-    assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(16 * MILLI);
-  }
-
-  private static long waitOfAPartAfterSeconds(long seconds) {
-    TransferThrottle fresh = new TransferThrottle(1_000_000, 0);
-    long now = seconds * 1_000 * MILLI;
-    fresh.sent(1_000, now, now);
-    return fresh.waitNanos(now);
-  }
-
-  @Test
   void partsSentEarlyAreCounted() {
     transferThrottle.sent(1_000, LATER, LATER);
     transferThrottle.sent(1_000, LATER, LATER);
@@ -66,16 +40,16 @@ final class TransferThrottleTest {
 
   @Test
   void pausesGrowWithWork() {
-    transferThrottle.sent(1_000, LATER - MILLI / 2, LATER);
+    transferThrottle.sent(1_000, LATER - 3 * MILLI, LATER);
 
-    assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(TransferThrottle.RESTS * MILLI / 2);
+    assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(3 * MILLI);
   }
 
   @Test
   void pausesAreBoundedAfterSlowWork() {
     transferThrottle.sent(1_000, 0, LATER);
 
-    assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(TransferThrottle.RESTS * MILLI);
+    assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(TransferThrottle.PAUSE_MAX * MILLI);
   }
 
   @Test
