@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
@@ -53,6 +54,19 @@ public final class IndexView implements IndexReader, AutoCloseable {
       count++;
     }
     return count;
+  }
+
+  /**
+   * A cursor that is on the key at {@code position} of {@code range} in the newest state. Takes
+   * O(log n).
+   *
+   * @param position counted from 0, and less than the {@link #count} of the range
+   */
+  public IndexCursor at(KeyRange range, long position) {
+    long rank = Tree.rank(slab, root.page(), range.key()) + position;
+    IndexCursor cursor = scan(KeyRange.single(Tree.select(slab, root.page(), rank)), LATEST);
+    InvariantViolation.check(cursor.next(), "a key that was selected by its rank exists");
+    return cursor;
   }
 
   @Override

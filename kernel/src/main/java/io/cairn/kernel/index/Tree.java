@@ -105,7 +105,7 @@ final class Tree {
   }
 
   /** The number of live keys that are smaller than {@code key}. */
-  private static long rank(PageSlab slab, int root, Bytes key) {
+  static long rank(PageSlab slab, int root, Bytes key) {
     long rank = 0;
     int page = root;
     while (true) {
@@ -128,6 +128,23 @@ final class Tree {
       }
       page = Page.child(s, Page.row(s, b, below));
     }
+  }
+
+  /** The live key that has {@code rank} smaller live keys; the inverse of {@link #rank}. */
+  static Bytes select(PageSlab slab, int page, long rank) {
+    PageMemory s = slab.memory(page);
+    long b = PageSlab.base(page);
+    boolean inner = Page.isInner(s, b);
+    long rest = rank;
+    for (int i = 0; i < Page.count(s, b); i++) {
+      long row = Page.row(s, b, i);
+      long alive = inner ? Page.childAlive(s, row) : Page.version(s, b, row) == 0 ? 0 : 1;
+      if (rest < alive) {
+        return inner ? select(slab, Page.child(s, row), rest) : Bytes.of(key(slab, page, i));
+      }
+      rest -= alive;
+    }
+    throw new IndexOutOfBoundsException(rank);
   }
 
   /** The number of live keys in or below a page. */

@@ -35,6 +35,7 @@ import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeRequest.SortTarget;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
@@ -134,6 +135,21 @@ public final class KvFacade implements KvService {
               request,
               request.serializable(),
               identity -> openStream(caller, identity, request));
+    } catch (RuntimeException | Error failure) {
+      return failed(failure);
+    }
+  }
+
+  @Override
+  public CompletableFuture<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+    RangeRequest range = RangeRequest.of(request.range());
+    ReadExecutor.Read<RangeUsage> usage =
+        (view, records) -> UsageReader.read(request, view, records);
+    try {
+      Reason refusal = RequestChecks.validate(range);
+      return refusal != null
+          ? StoreFutures.refused(refusal)
+          : read(caller, range, true, identity -> reads.run(caller, usage));
     } catch (RuntimeException | Error failure) {
       return failed(failure);
     }

@@ -18,6 +18,7 @@ import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.util.ArrayList;
@@ -52,6 +53,15 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
         ? recorder.call(
             caller, What.of("RangeStream", request.range()), () -> kv.rangeStream(caller, request))
         : kv.rangeStream(caller, request);
+  }
+
+  /** A count reveals no key, and the console polls it, so it is not recorded. */
+  @Override
+  public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+    boolean namesKeys = request.sampleKeysMax() > 0 || request.writesMax() > 0;
+    return namesKeys && isRead(request.range())
+        ? recorder.call(caller, What.of("Usage", request.range()), () -> kv.usage(caller, request))
+        : kv.usage(caller, request);
   }
 
   @Override

@@ -2,6 +2,7 @@
 package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Keys and values (V6-V10). */
@@ -24,6 +25,15 @@ public interface KvService {
 
   /** Reads a range in parts, all at one revision; see {@link RangeStream}. */
   CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request);
+
+  /**
+   * Measures a range in this member's state, like a serializable read and with the permission of
+   * one. The work is bounded, however many keys the range has. The default implementation refuses
+   * with {@link Reason.NotBuiltIn}.
+   */
+  default CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));
+  }
 
   /** Sets a key. */
   CompletionStage<PutResult> put(Caller caller, PutRequest request);

@@ -20,6 +20,7 @@ import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
@@ -121,6 +122,11 @@ final class SeenStore implements StoreService {
           RequestText.of(request),
           current.get().kv().rangeStream(caller, request),
           _ -> "in parts");
+    }
+
+    @Override
+    public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+      return current.get().kv().usage(caller, request);
     }
 
     @Override

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.kv;
+
+import io.cairn.kernel.index.IndexCursor;
+import io.cairn.kernel.index.IndexReader;
+import io.cairn.kernel.index.IndexView;
+import io.cairn.kernel.range.RecordSource;
+import io.cairn.kernel.records.RecentCursor;
+import io.cairn.kernel.records.RecentView;
+import io.cairn.kernel.state.StateView;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.RangeUsage;
+import io.cairn.spi.store.RangeUsage.SizedKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures a range with work that does not depend on its length. The index counts keys but does not
+ * know the sizes of values, so those are read for a sample.
+ */
+final class UsageReader {
+  static final int SAMPLE_KEYS_MAX = 1024;
+
+  /** The sample ends after the record that exceeds this size. */
+  static final int SAMPLE_BYTES_MAX = 2 << 20;
+
+  static final int WRITES_MAX = 10_000;
+
+  private UsageReader() {}
+
+  /**
+   * Measures the range; null if the caller's thread must not block and more than a count is wanted.
+   */
+  static @Nullable RangeUsage read(
+      RangeUsage.Request request, StateView view, ReadExecutor.Records records) {
+    if (records.isShort() && (request.sampleKeysMax() > 0 || request.writesMax() > 0)) {
+      return null;
+    }
+    KeyRange range = request.range();
+    long count = view.keys().count(range, IndexReader.LATEST);
+    int sampleKeys = Math.clamp(Math.min(count, request.sampleKeysMax()), 0, SAMPLE_KEYS_MAX);
+    return new RangeUsage(
+        count,
+        sample(view.keys(), range, count, sampleKeys, records),
+        recentWrites(view.state().recent(), range, Math.min(request.writesMax(), WRITES_MAX)));
+  }
+
+  /**
+   * Divides the keys into equal strata and reads one key of each. The position within a stratum is
+   * pseudo-random, because a fixed stride could always hit the same kind of key in a regular
+   * layout. Strata are visited in bit-reversed order, so a sample that ends early is spread over
+   * the whole range too.
+   */
+  private static List<SizedKey> sample(
+      IndexView index, KeyRange range, long count, int strata, RecordSource records) {
+    List<SizedKey> sample = new ArrayList<>(strata);
+    SplittableRandom positions = new SplittableRandom(count);
+    int bits = Integer.numberOfTrailingZeros(SAMPLE_KEYS_MAX);
+    long bytes = 0;
+    for (int i = 0; sample.size() < strata && bytes <= SAMPLE_BYTES_MAX; i++) {
+      int stratum = Integer.reverse(i) >>> (Integer.SIZE - bits);
+      if (stratum < strata) {
+        long position =
+            positions.nextLong(stratum * count / strata, (stratum + 1) * count / strata);
+        SizedKey key = size(index.at(range, position), records);
+        sample.add(key);
+        bytes += key.bytes();
+      }
+    }
+    return sample;
+  }
+
+  private static SizedKey size(IndexCursor key, RecordSource records) {
+    @Nullable Bytes[] record = new Bytes[1];
+    var _ = records.fetch(new long[] {key.modRevision()}, new int[] {key.sub()}, 1, record);
+    KeyValue kv = KeyValueFormat.decode(Objects.requireNonNull(record[0]));
+    return new SizedKey(key.key(), (long) kv.key().length() + kv.value().length());
+  }
+
+  /** The keys are slices of the recent log, so nothing is copied or read from the engine. */
+  private static List<Bytes> recentWrites(RecentView recent, KeyRange range, int writesMax) {
+    List<Bytes> keys = new ArrayList<>();
+    int examined = 0;
+    for (long revision = recent.lastRevision();
+        revision >= recent.firstRevision() && examined < writesMax;
+        revision--) {
+      RecentCursor write = Objects.requireNonNull(recent.from(revision));
+      for (; examined < writesMax && write.next() && write.main() == revision; examined++) {
+        if (range.contains(write.key())) {
+          keys.add(write.key());
+        }
+      }
+    }
+    return keys;
+  }
+}
