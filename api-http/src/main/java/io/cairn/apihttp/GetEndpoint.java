@@ -13,6 +13,12 @@ import java.util.function.Consumer;
  * @param answer writes the response, now or later
  */
 record GetEndpoint(Consumer<HttpResponder> answer) implements Endpoint {
+  /** Restricts {@code endpoint}, which must ignore the body, to {@code GET}. */
+  static Endpoint only(Endpoint endpoint) {
+    return (request, response) ->
+        new GetEndpoint(_ -> endpoint.begin(request, response)).begin(request, response);
+  }
+
   @Override
   public Exchange begin(HttpRequest request, HttpResponder response) {
     if (request.method().equals(HttpMethod.GET)) {

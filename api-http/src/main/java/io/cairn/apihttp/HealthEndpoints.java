@@ -6,6 +6,8 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.Startup;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,7 @@ final class HealthEndpoints {
   private static final String NO_LEADER = "RAFT NO LEADER";
 
   private final Startup startup;
+  private final PluginRegistry plugins;
   private final HealthMetrics metrics;
   private final EventLog log;
   private final Map<String, Check> live = new LinkedHashMap<>();
@@ -53,9 +57,10 @@ final class HealthEndpoints {
     CompletionStage<@Nullable String> run(StoreService store);
   }
 
-  HealthEndpoints(Startup startup, HealthMetrics metrics, EventLog log) {
+  HealthEndpoints(Startup startup, PluginRegistry plugins, HealthMetrics metrics, EventLog log) {
     this.metrics = metrics;
     this.startup = startup;
+    this.plugins = plugins;
     this.log = log;
     live.put("serializable_read", store -> read(store, true));
     ready.put("data_corruption", HealthEndpoints::corruption);
@@ -73,8 +78,26 @@ final class HealthEndpoints {
       return new GetEndpoint(response -> health(excluded, serializable, response));
     }
     boolean verbose = parameters.containsKey("verbose");
-    Endpoint livez = probe("/livez", path, live, excluded, verbose);
-    return livez != null ? livez : probe("/readyz", path, ready, excluded, verbose);
+    return path.startsWith("/readyz")
+        ? probe("/readyz", path, readiness(), excluded, verbose)
+        : probe("/livez", path, live, excluded, verbose);
+  }
+
+  /** The checks of the store, followed by those of plugins. A warning does not fail a check. */
+  private Map<String, Check> readiness() {
+    Map<String, Check> checks = new LinkedHashMap<>(ready);
+    plugins
+        .health()
+        .forEach((name, problems) -> {
+          String failures =
+              problems.stream()
+                  .filter(problem -> problem.severity() == HealthCheck.Severity.FAILURE)
+                  .map(problem -> problem.what() + " " + problem.remedy())
+                  .collect(Collectors.joining(" "))
+                  .replace('\n', ' ');
+          checks.putIfAbsent(name, _ -> done(failures.isEmpty() ? null : failures));
+        });
+    return checks;
   }
 
   private @Nullable Endpoint probe(

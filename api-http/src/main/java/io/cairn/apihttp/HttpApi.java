@@ -10,6 +10,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
 import io.netty.channel.Channel;
@@ -29,14 +30,25 @@ import org.jspecify.annotations.Nullable;
 public final class HttpApi implements HttpFrontend {
   private final EventLog log;
   private final HttpSettings settings;
+  private final PluginRegistry plugins;
   private final MetricsEndpoint metrics;
   private final JsonRenderer texts;
 
-  /** An API that no connection uses yet. */
+  /** An API for a store that runs without plugins. */
   @Inject
   public HttpApi(
       EventLog log, Optional<HttpSettings> settings, MetricRegistry registry, Scheduler scheduler) {
+    this(log, settings, registry, scheduler, new PluginRegistry());
+  }
+
+  HttpApi(
+      EventLog log,
+      Optional<HttpSettings> settings,
+      MetricRegistry registry,
+      Scheduler scheduler,
+      PluginRegistry plugins) {
     this.log = log;
+    this.plugins = plugins;
     this.settings = settings.orElse(HttpSettings.DEFAULT);
     this.metrics = new MetricsEndpoint(registry, scheduler, log);
     this.texts = new JsonRenderer(scheduler);
@@ -93,7 +105,7 @@ public final class HttpApi implements HttpFrontend {
 
   /** Health checks and metrics, which are also served while the member starts. */
   private HttpRouter.EndpointFinder monitoring(Startup startup) {
-    HealthEndpoints health = new HealthEndpoints(startup, metrics.health(), log);
+    HealthEndpoints health = new HealthEndpoints(startup, plugins, metrics.health(), log);
     return uri ->
         uri.rawPath().equals("/metrics")
             ? (request, response) -> metrics.begin(request, response, startup.services() == null)
@@ -113,7 +125,7 @@ public final class HttpApi implements HttpFrontend {
       found = new LogLevelEndpoint(services, log).endpoint(path);
     }
     return found == null && settings.console() && settings.gateway()
-        ? ConsoleFiles.endpoint(path)
+        ? new ConsoleEndpoints(services.store(), plugins).endpoint(path)
         : found;
   }
 

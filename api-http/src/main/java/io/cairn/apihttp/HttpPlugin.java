@@ -14,6 +14,7 @@ import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
@@ -63,7 +64,8 @@ public final class HttpPlugin implements ExtensionPlugin {
                 context.log(),
                 Optional.of(read(context.settings())),
                 context.get(MetricRegistry.class),
-                context.scheduler())));
+                context.scheduler(),
+                context.get(PluginRegistry.class))));
   }
 
   private static HttpSettings read(Settings settings) {

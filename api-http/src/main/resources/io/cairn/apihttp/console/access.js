@@ -1,51 +1,61 @@
-// Users, roles and permissions.
+// The page Access: users, roles and permissions.
 
 import {call} from './api.js';
-import {ask, attempt, el, field, notice, table} from './page.js';
-import {compare, endOf, fromBase64, read, show, toBase64} from './bytes.js';
-import {ZERO} from './store.js';
+import {compare, endOf, fromBase64, read, show, toBase64, ZERO} from './bytes.js';
+import {ask} from './dialog.js';
+import {attempt, badge, el, field, notice, quiet, table} from './page.js';
 
 export function accessPage() {
-  const place = el('div', {}, el('p', {class: 'quiet'}, 'Loading …'));
+  const place = el('div', {}, quiet('Loading …'));
   const act = (action) => () => attempt(async () => {
     if (await action() !== null) {
       await load();
     }
   });
-  /** Something that was granted, with a button to take it back. */
-  const taken = (text, question, revoke) => el('div', {class: 'key'}, text, ' ', el('button', {
-    class: 'small',
-    'aria-label': `Take ${question}`,
-    title: `Take ${question}`,
-    onclick: act(() => ask('Take away', [], 'Take away', {text: `Take ${question}?`, act: revoke})),
+  /** Shows a grant with a button that revokes it. */
+  const revocable = (text, what, revoke) => el('div', {class: 'key'}, text, ' ', el('button', {
+    class: 'small danger',
+    'aria-label': `Revoke ${what}`,
+    title: `Revoke ${what}`,
+    onclick: act(() => ask('Revoke', [], 'Revoke', {text: `Revoke ${what}?`, act: revoke, danger: true})),
   }, '×'));
   const load = async () => {
     const [{enabled = false}, {users = []}, {roles = []}] = await Promise.all(
       ['auth/status', 'auth/user/list', 'auth/role/list'].map((path) => call(path)));
     const userRows = await Promise.all(users.map(async (name) => {
       const granted = (await call('auth/user/get', {name})).roles ?? [];
-      return [name, granted.map((role) => taken(role, `the role ${role} from ${name}`, () => call('auth/user/revoke', {name, role}))), el('div', {class: 'line'},
+      const grants = granted.map((role) => revocable(role, `the role ${role} from ${name}`, () => call('auth/user/revoke', {name, role})));
+      return [name, grants, el('div', {class: 'line'},
         el('button', {onclick: act(() => grantRole(name, roles))}, 'Grant role'),
         el('button', {onclick: act(() => changePassword(name))}, 'New password'),
-        el('button', {onclick: act(() => remove('user', name, {name}))}, 'Delete'))];
+        el('button', {class: 'danger', onclick: act(() => remove('user', name, {name}))}, 'Delete'))];
     }));
     const roleRows = await Promise.all(roles.map(async (role) => {
       const permissions = (await call('auth/role/get', {role})).perm ?? [];
-      return [role, permissions.map((permission) => taken(describe(permission), `${describe(permission)} from ${role}`, () =>
-        call('auth/role/revoke', {role, key: permission.key, range_end: permission.range_end}))),
-        el('div', {class: 'line'},
-          el('button', {onclick: act(() => grantPermission(role))}, 'Grant permission'),
-          el('button', {onclick: act(() => remove('role', role, {role}))}, 'Delete'))];
+      const grants = permissions.map((permission) => revocable(describe(permission), `"${describe(permission)}" from ${role}`, () =>
+        call('auth/role/revoke', {role, key: permission.key, range_end: permission.range_end})));
+      // The permissions of the role root are built in.
+      return [role, role === 'root' ? 'read and write all keys, and administer the cluster' : grants, el('div', {class: 'line'},
+        role === 'root' ? null : el('button', {onclick: act(() => grantPermission(role))}, 'Grant permission'),
+        el('button', {class: 'danger', onclick: act(() => remove('role', role, {role}))}, 'Delete'))];
     }));
     place.replaceChildren(
-      el('p', {}, enabled ? 'Users must log in. ' : 'Access control is off: every client may do everything. ',
-        el('button', {onclick: act(() => toggle(enabled))}, enabled ? 'Switch it off' : 'Switch it on')),
+      el('div', {class: 'line'},
+        enabled ? badge('Authentication is on', 'good') : badge('Authentication is off', 'warning'),
+        enabled ? 'Clients must log in.' : 'Every client may do everything.',
+        el('span', {class: 'space'}),
+        el('button', {class: enabled && 'danger', onclick: act(() => toggle(enabled))}, enabled ? 'Disable' : 'Enable')),
       el('h2', {}, 'Users'), users.length ? table(['User', 'Roles', ''], userRows) : '',
       el('p', {}, el('button', {onclick: act(addUser)}, 'New user')),
       el('h2', {}, 'Roles'), roles.length ? table(['Role', 'May', ''], roleRows) : '',
       el('p', {}, el('button', {onclick: act(addRole)}, 'New role')));
   };
-  attempt(load, () => place.replaceChildren());
+  attempt(() => load().catch((error) => {
+    if (!error.denied) {
+      throw error;
+    }
+    place.replaceChildren(quiet('Only users with the role root may view and change users and roles.'));
+  }), () => place.replaceChildren());
   return el('div', {}, el('h1', {}, 'Access'), place);
 }
 
@@ -56,21 +66,22 @@ function describe({permType = 'READ', key = '', range_end: end = ''}) {
   if (to.length === 0) {
     return `${kind} ${show(from)}`;
   }
-  if (compare(from, ZERO) === 0 && compare(to, ZERO) === 0) {
+  if (compare(from, ZERO) <= 0 && compare(to, ZERO) === 0) {
     return `${kind} all keys`;
   }
   if (from.length && String(endOf(from)) === String(to)) {
-    return `${kind} ${show(from)}…`;
+    return `${kind} the prefix ${show(from)}`;
   }
-  return to.length === 1 && to[0] === 0 ? `${kind} from ${show(from)} on` : `${kind} from ${show(from)} to ${show(to)}`;
+  return to.length === 1 && to[0] === 0 ? `${kind} ${show(from)} and all later keys`
+    : `${kind} from ${show(from)} up to, but excluding, ${show(to)}`;
 }
 
 function toggle(enabled) {
   const text = enabled
-    ? 'Every client may do everything then.'
-    : 'Clients must log in then. There must be a user root with the role root.';
-  return ask('Access control', [], enabled ? 'Switch it off' : 'Switch it on', {
-    text, act: () => call(enabled ? 'auth/disable' : 'auth/enable'),
+    ? 'Every client will be able to read, change and delete everything.'
+    : 'Clients will have to log in. The user root must exist and have the role root.';
+  return ask(`${enabled ? 'Disable' : 'Enable'} authentication`, [], enabled ? 'Disable' : 'Enable', {
+    text, act: () => call(enabled ? 'auth/disable' : 'auth/enable'), danger: enabled,
   });
 }
 
@@ -94,13 +105,14 @@ function changePassword(name) {
 
 function grantRole(user, roles) {
   return ask(`Grant a role to ${user}`, [
-    el('label', {}, 'Role', el('select', {name: 'role'}, roles.map((role) => el('option', {}, role)))),
+    el('p', {class: 'field'}, el('label', {}, 'Role',
+      el('select', {name: 'role'}, roles.map((role) => el('option', {value: role}, role))))),
   ], 'Grant', {act: (data) => call('auth/user/grant', {user, role: data.get('role')})});
 }
 
 function grantPermission(name) {
   return ask(`Grant a permission to ${name}`, [
-    el('p', {}, el('label', {}, 'May', el('select', {name: 'type'},
+    el('p', {class: 'field'}, el('label', {}, 'May', el('select', {name: 'type'},
       el('option', {value: 'READ'}, 'read'),
       el('option', {value: 'WRITE'}, 'write'),
       el('option', {value: 'READWRITE'}, 'read and write')))),
@@ -124,7 +136,7 @@ function grant(name, data) {
 
 async function remove(kind, name, request) {
   const text = `Delete the ${kind} ${name}?`;
-  const deleted = await ask('Delete', [], 'Delete', {text, act: () => call(`auth/${kind}/delete`, request)});
+  const deleted = await ask('Delete', [], 'Delete', {text, act: () => call(`auth/${kind}/delete`, request), danger: true});
   if (deleted !== null) {
     notice(`Deleted ${name}.`);
   }

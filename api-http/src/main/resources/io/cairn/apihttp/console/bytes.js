@@ -1,8 +1,11 @@
 // Keys and values are bytes. The gateway carries them as Base64.
 
-// A byte order mark is a part of the text: an edit must not lose it.
+// A byte order mark is part of the text, and an edit must keep it.
 const decoder = new TextDecoder('utf-8', {fatal: true, ignoreBOM: true});
 const encoder = new TextEncoder();
+
+/** The smallest key. As the end of a range, it means that the range is open. */
+export const ZERO = Uint8Array.of(0);
 
 export function fromBase64(text = '') {
   const characters = atob(text);
@@ -35,7 +38,7 @@ export function startsWith(bytes, prefix) {
   return prefix.every((byte, at) => bytes[at] === byte);
 }
 
-/** Negative if `one` comes before `other`, as the store orders keys. */
+/** Compares keys in the order of the store. */
 export function compare(one, other) {
   const shared = Math.min(one.length, other.length);
   for (let at = 0; at < shared; at++) {
@@ -46,7 +49,7 @@ export function compare(one, other) {
   return one.length - other.length;
 }
 
-/** The text of some bytes, or null if they are none. */
+/** Decodes UTF-8; null if the bytes are not text. */
 export function asText(bytes) {
   try {
     const text = decoder.decode(bytes);
@@ -56,11 +59,11 @@ export function asText(bytes) {
   }
 }
 
-/** Characters that an input of one line drops, or that a reader cannot see: line ends, controls, directions of text. */
+/** Line ends, control characters and directional marks, which are invisible or dropped by a single-line input. */
 const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
 /**
- * Bytes as a reader can see and type them in one line: text, with `\xNN` for other bytes and invisible characters.
+ * Formats bytes as one line that the user can read and type, with `\xNN` for other bytes and invisible characters.
  * The backslash is written as `\\`.
  */
 export function show(bytes) {
@@ -76,7 +79,7 @@ function escaped(byte) {
   return '\\x' + byte.toString(16).padStart(2, '0');
 }
 
-/** The bytes that a reader typed, the reverse of `show`. */
+/** Parses what the user typed; the inverse of `show`. */
 export function read(text) {
   const parts = text.split(/(\\x[0-9a-fA-F]{2}|\\\\)/);
   return concat(...parts.map((part) =>
@@ -85,7 +88,7 @@ export function read(text) {
         : encoder.encode(part)));
 }
 
-/** The first key behind all keys that begin with `prefix`; a zero byte if there is no end. */
+/** The first key after all keys that begin with `prefix`; `ZERO` if there is none. */
 export function endOf(prefix) {
   for (let last = prefix.length - 1; last >= 0; last--) {
     if (prefix[last] < 0xff) {
@@ -94,12 +97,12 @@ export function endOf(prefix) {
       return end;
     }
   }
-  return Uint8Array.of(0);
+  return ZERO;
 }
 
-/** The key that follows `key` at once. */
+/** The immediate successor of `key`. */
 export function after(key) {
-  return concat(key, Uint8Array.of(0));
+  return concat(key, ZERO);
 }
 
 export function hex(bytes) {

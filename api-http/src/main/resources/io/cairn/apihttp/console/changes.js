@@ -1,43 +1,31 @@
-// Changes as they happen.
+// The page Changes: writes as they happen.
 
-import {StoreError, stream} from './api.js';
-import {attempt, el, row, table} from './page.js';
-import {asText, endOf, fromBase64, read, show, toBase64} from './bytes.js';
-import {ZERO} from './store.js';
+import {StoreError, stream, user} from './api.js';
+import {asText, fromBase64, read} from './bytes.js';
+import {counted} from './format.js';
+import {keyLink} from './list.js';
+import {attempt, badge, el, row, table} from './page.js';
+import {isRestricted, prefixRange, readable, wire} from './ranges.js';
 import {forms} from './value.js';
 
 const HEADINGS = ['Time', 'Revision', 'Key', 'Value'];
-const KEPT = 500;
-const SHOWN_EVERY_MILLIS = 250;
-const PREVIEW = 300;
+const ROWS_MAX = 500;
+const RENDER_MILLIS = 250;
 const RETRY_MILLIS = 1000;
+const PREVIEW_CHARS = 300;
 
-/** The code of a member that stops or has no leader. */
-const UNAVAILABLE = 14;
-
-/** Enough characters for the preview, a multiple of four. */
+/** Enough Base64 for the preview, and a multiple of four. */
 const PREVIEW_BASE64 = 2000;
 
-/** The beginning of a text, or what suits other bytes. */
-function preview(base64) {
-  const start = fromBase64(base64.slice(0, PREVIEW_BASE64));
-  // A part may end within a character of up to four bytes.
-  const cutMax = base64.length > PREVIEW_BASE64 ? 3 : 0;
-  for (let cut = 0; cut <= cutMax; cut++) {
-    const text = asText(start.subarray(0, start.length - cut));
-    if (text !== null) {
-      return text;
-    }
-  }
-  return forms(fromBase64(base64))[0].text;
-}
+/** The gRPC code of a member that is stopping or has no leader. */
+const UNAVAILABLE = 14;
 
 export function changesPage(address, signal) {
   const changes = table(HEADINGS, []);
   changes.classList.add('changes');
   const list = changes.querySelector('tbody');
-  const prefix = el('input', {type: 'search', value: address, placeholder: 'All keys', 'aria-label': 'Prefix'});
-  const status = el('span', {class: 'quiet'});
+  const prefix = el('input', {type: 'search', value: address, placeholder: 'Prefix, or nothing for all keys', 'aria-label': 'Prefix'});
+  const status = el('p', {class: 'quiet'});
   const pause = el('button', {
     type: 'button',
     'aria-pressed': 'false',
@@ -45,6 +33,7 @@ export function changesPage(address, signal) {
   }, 'Pause');
   let arrived = [];
   let count = 0;
+  let scope = '';
   let running;
   const start = async () => {
     running?.abort();
@@ -53,77 +42,109 @@ export function changesPage(address, signal) {
     list.replaceChildren();
     arrived = [];
     count = 0;
-    const from = read(prefix.value);
-    const create = {
-      key: toBase64(from.length ? from : ZERO),
-      range_end: toBase64(from.length ? endOf(from) : ZERO),
-    };
-    let seen = null; // The revision behind which a new connection goes on.
     status.textContent = 'Starting …';
-    while (true) {
-      try {
-        const start_revision = seen === null ? '0' : String(BigInt(seen) + 1n);
-        for await (const message of stream('watch', {create_request: {...create, start_revision}}, mine)) {
-          take(message);
-          seen = message.events?.at(-1).kv.mod_revision ?? seen ?? message.header.revision;
-        }
-      } catch (error) {
-        if (mine.aborted) {
-          throw error;
-        }
-        if (error instanceof StoreError && error.code !== UNAVAILABLE) {
-          status.textContent = 'Later changes are not shown.';
-          throw error;
-        }
-        status.textContent = `${error.message} Trying again …`;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
-      }
+    const bounds = prefixRange(read(prefix.value));
+    const ranges = await readable(bounds);
+    mine.throwIfAborted();
+    scope = isRestricted(ranges, bounds) ? ` of the keys that ${user()} may read` : '';
+    if (ranges.length === 0) {
+      status.textContent = `${user()} may not read any key with this prefix.`;
+      return;
     }
+    await watch(ranges, mine, {
+      started: () => { status.textContent = `Waiting for changes${scope} …`; },
+      broken: (error) => { status.textContent = `${error.message} Trying again …`; },
+      changed: (events) => {
+        const time = new Date().toLocaleTimeString();
+        count += events.length;
+        arrived = [...arrived, ...events.slice(-ROWS_MAX).map((event) => ({...event, time}))].slice(-ROWS_MAX);
+      },
+    });
   };
-  const take = (message) => {
-    if (message.canceled) {
-      throw new StoreError({message: message.cancel_reason || 'The store has ended the watch.'});
+  const run = () => attempt(() => start().catch((error) => {
+    if (error.name !== 'AbortError') {
+      status.textContent = 'Later changes are not shown.';
     }
-    if (message.created) {
-      status.textContent = 'Waiting for changes …'; // None is missed from here on.
-    }
-    const events = message.events ?? [];
-    const time = new Date().toLocaleTimeString();
-    count += events.length;
-    arrived = [...arrived, ...events.slice(-KEPT).map((event) => ({...event, time}))].slice(-KEPT);
-  };
-  // A store may change far more often than a reader can look.
+    throw error;
+  }));
+  // A store may change far more often than a page can be rendered.
   const timer = setInterval(() => {
     if (arrived.length > 0 && pause.getAttribute('aria-pressed') === 'false') {
       add(arrived, list);
       arrived = [];
-      status.textContent = count === 1 ? '1 change' : `${count.toLocaleString('en')} changes`;
+      status.textContent = counted(count, 'change') + scope;
     }
-  }, SHOWN_EVERY_MILLIS);
+  }, RENDER_MILLIS);
   signal.addEventListener('abort', () => clearInterval(timer));
-  attempt(start);
+  run();
   return el('div', {},
     el('h1', {}, 'Changes'),
-    el('form', {class: 'line', onsubmit: (event) => { event.preventDefault(); attempt(start); }},
-      prefix, el('button', {}, 'Watch'), pause, status),
+    el('form', {class: 'line', onsubmit: (event) => { event.preventDefault(); run(); }}, prefix, el('button', {}, 'Watch'), pause),
+    status,
     changes);
+}
+
+/** Watches ranges on one stream. After a broken connection, each watcher resumes at its next revision, so no change is missed. */
+async function watch(ranges, signal, {started, broken, changed}) {
+  const nextRevisions = ranges.map(() => 0n);
+  while (true) {
+    try {
+      const requests = ranges.map((range, at) =>
+        ({create_request: {...wire(range), watch_id: at + 1, start_revision: String(nextRevisions[at])}}));
+      let created = 0;
+      for await (const message of stream('watch', requests, signal)) {
+        if (message.canceled) {
+          throw new StoreError({message: message.cancel_reason || 'The store has cancelled the watch.'});
+        }
+        const at = message.watch_id - 1;
+        if (message.events) {
+          nextRevisions[at] = BigInt(message.events.at(-1).kv.mod_revision) + 1n;
+          changed(message.events);
+        } else if (message.created) {
+          nextRevisions[at] ||= BigInt(message.header.revision) + 1n;
+          if (++created === ranges.length) {
+            started();
+          }
+        }
+      }
+    } catch (error) {
+      signal.throwIfAborted();
+      if (error instanceof StoreError && error.code !== UNAVAILABLE) {
+        throw error;
+      }
+      broken(error);
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
+    }
+  }
 }
 
 function add(events, list) {
   const rows = events.map(({type, kv, time}) => {
-    const key = show(fromBase64(kv.key));
-    const deleted = type === 'DELETE';
-    const text = deleted ? '' : preview(kv.value ?? '');
+    const text = preview(kv.value ?? '');
     return row(HEADINGS, [
       time,
       kv.mod_revision,
-      el('a', {class: 'key', href: '#keys/' + encodeURIComponent(key)}, key),
-      deleted ? el('span', {class: 'bad'}, 'deleted')
-        : el('span', {class: 'key'}, text.length > PREVIEW ? text.slice(0, PREVIEW) + ' …' : text),
+      keyLink(fromBase64(kv.key)),
+      type === 'DELETE' ? badge('deleted', 'critical')
+        : el('span', {class: 'key'}, text.length > PREVIEW_CHARS ? text.slice(0, PREVIEW_CHARS) + ' …' : text),
     ]);
   });
   list.prepend(...rows.reverse());
-  while (list.children.length > KEPT) {
+  while (list.children.length > ROWS_MAX) {
     list.lastElementChild.remove();
   }
+}
+
+/** The beginning of a value as text, or in the form that suits its bytes. */
+function preview(base64) {
+  const start = fromBase64(base64.slice(0, PREVIEW_BASE64));
+  // The cut may fall within a character of up to four bytes.
+  const cutMax = base64.length > PREVIEW_BASE64 ? 3 : 0;
+  for (let cut = 0; cut <= cutMax; cut++) {
+    const text = asText(start.subarray(0, start.length - cut));
+    if (text !== null) {
+      return text;
+    }
+  }
+  return forms(fromBase64(base64))[0].text;
 }

@@ -1,16 +1,20 @@
-// Which page is shown, and who has logged in.
+// Selects the page to show, and keeps the header current.
 
-import {logIn, logOut, user} from './api.js';
-import {ask, attempt, el, field, holdsText, leaveDialogs, notice} from './page.js';
+import {logOut, needsLogin, user} from './api.js';
+import {holdsText, leaveDialogs} from './dialog.js';
+import {attempt, badge, el, notice, update} from './page.js';
 import {accessPage} from './access.js';
 import {changesPage} from './changes.js';
-import {clusterPage} from './cluster.js';
+import {diagnose, verdict} from './diagnosis.js';
 import {keysPage} from './keys.js';
 import {leasesPage} from './leases.js';
+import {loginDialog, loginPage} from './login.js';
+import {latest, refresh} from './monitor.js';
+import {overviewPage} from './overview.js';
 import {transactionPage} from './transaction.js';
 
 const PAGES = {
-  cluster: ['Cluster', clusterPage],
+  cluster: ['Cluster', overviewPage],
   keys: ['Keys', keysPage],
   changes: ['Changes', changesPage],
   leases: ['Leases', leasesPage],
@@ -20,37 +24,39 @@ const PAGES = {
 
 const links = Object.entries(PAGES).map(([page, [label]]) => el('a', {
   href: '#' + page,
-  // The browser does nothing on the way to where it is, but the reader wants to see the latest state.
+  // A link to the current address causes no event, but the user expects the page to reload.
   onclick: ({currentTarget}) => currentTarget.hash === location.hash && show(),
 }, label));
 const view = document.getElementById('view');
 let left = new AbortController();
+let showsLogin = false;
 
-/** Builds the page of the address. A notice belongs to the page before, unless that has just been left by a dialog. */
+/** Builds the page for the current address. */
 function show(keepsNotice = false) {
   left.abort();
   left = new AbortController();
   const [name, ...rest] = location.hash.slice(1).split('/');
   const chosen = Object.hasOwn(PAGES, name) ? name : 'cluster';
-  const [title, build] = PAGES[chosen];
+  showsLogin = needsLogin();
+  const [title, build] = showsLogin ? ['Log in', loginPage] : PAGES[chosen];
   document.title = `${title} – Cairn`;
+  document.body.classList.toggle('anonymous', showsLogin);
   if (!keepsNotice) {
     notice('');
   }
   links.forEach((link) => {
-    link.removeAttribute('aria-current');
-    if (link.hash === '#' + chosen) {
-      link.setAttribute('aria-current', 'page');
-    }
+    link.ariaCurrent = link.hash === '#' + chosen ? 'page' : null;
   });
   const hadFocus = view.contains(document.activeElement);
   view.replaceChildren(build(decoded(rest.join('/')), left.signal));
-  if (hadFocus) {
+  if (showsLogin) {
+    view.querySelector('input').focus();
+  } else if (hadFocus) {
     view.focus({preventScroll: true});
   }
 }
 
-/** An address that was typed may be no encoded one. */
+/** An address that the user typed may contain a percent sign that is not an escape. */
 function decoded(address) {
   try {
     return decodeURIComponent(address);
@@ -60,40 +66,49 @@ function decoded(address) {
 }
 
 function showSession() {
-  const name = user();
-  document.getElementById('session').replaceChildren(name === null
-    ? el('button', {onclick: () => attempt(enter)}, 'Log in')
-    : el('button', {onclick: leave, title: `You are ${name}`}, `Log out ${name}`));
+  // The reload removes everything that the user has seen or typed.
+  const leave = () => {
+    logOut();
+    location.reload();
+  };
+  update(document.getElementById('session'), user() === null ? '' : el('button', {onclick: leave}, `Log out ${user()}`));
 }
 
-async function enter() {
-  const loggedIn = await ask('Log in', [
-    field('User', {name: 'name', required: true, autocomplete: 'username'}),
-    field('Password', {name: 'password', type: 'password', autocomplete: 'current-password'}),
-  ], 'Log in', {act: (data) => logIn(data.get('name'), data.get('password'))});
-  if (loggedIn !== null && !holdsText()) { // Otherwise the reader goes on with that.
-    show();
-  }
-}
-
-/** Nothing that the user has seen or typed stays in the page. */
-function leave() {
-  logOut();
-  location.reload();
+function showHealth() {
+  const state = latest();
+  const {tone, label} = state ? verdict(diagnose(state)) : {};
+  update(document.getElementById('health'), state ? el('a', {href: '#cluster'}, badge(label, tone)) : '');
 }
 
 addEventListener('hashchange', async () => {
-  const answered = holdsText();
+  const wasEditing = holdsText();
   await leaveDialogs();
-  show(answered);
+  show(wasEditing);
 });
 addEventListener('beforeunload', (event) => {
   if (holdsText()) {
     event.preventDefault();
   }
 });
-addEventListener('session', showSession);
-addEventListener('login', () => attempt(enter));
+addEventListener('session', async () => {
+  showSession();
+  // A dialog with unsaved text offers its own login, so that the user can continue there.
+  if (needsLogin() !== showsLogin && !holdsText()) {
+    await leaveDialogs();
+    show();
+  }
+  if (!needsLogin()) {
+    refresh();
+  }
+});
+addEventListener('login', () => attempt(loginDialog));
+addEventListener('cluster', () => {
+  showHealth();
+  if (needsLogin() !== showsLogin && !holdsText()) {
+    show();
+  }
+});
 document.getElementById('pages').append(...links);
 showSession();
 show();
+refresh();

@@ -1,12 +1,11 @@
-// JSON laid out for readers. Numbers, escapes and repeated names stay as they were written, which
-// they would not if the values were parsed and written again.
+// Formats JSON. Numbers, escapes and duplicate names stay as they were written, which `JSON.stringify` would not ensure.
 
-/** Deeper texts are shown as they are. */
+/** JSON that is nested deeper is shown unformatted. */
 const DEPTH_MAX = 200;
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
 
-/** A JSON object or array with its names and scalars as they were written; null if the text is none. */
+/** Parses an object or array, and keeps the source text of names and scalars; null if the text is anything else. */
 export function parse(text) {
   try {
     const value = JSON.parse(text);
@@ -44,7 +43,7 @@ export function parse(text) {
   return deepest < DEPTH_MAX ? root : null;
 }
 
-/** A parsed text with a line for each value. */
+/** Formats parsed JSON with one value on each line. */
 export function layOut(node, indent = '') {
   if (typeof node === 'string') {
     return node;
@@ -57,12 +56,12 @@ export function layOut(node, indent = '') {
   return parts.length ? `${open}\n${inner}${parts.join(`,\n${inner}`)}\n${indent}${close}` : open + close;
 }
 
-/** A parsed text as YAML, which means the same to readers of YAML 1.1 and 1.2. */
+/** Formats parsed JSON as YAML that has the same meaning in YAML 1.1 and 1.2. */
 export function asYaml(node) {
   return behind(node, '').trimStart();
 }
 
-/** What follows a name or a dash; the lines of an object or array begin with `indent`. */
+/** Formats the value after a name or a dash. The lines of an object or array begin with `indent`. */
 function behind(node, indent) {
   if (typeof node === 'string') {
     return ' ' + (node.startsWith('"') ? block(JSON.parse(node), indent) ?? string(JSON.parse(node)) : node);
@@ -74,7 +73,7 @@ function behind(node, indent) {
   return parts.length ? parts.map((part) => `\n${indent}${part}`).join('') : node.members ? ' {}' : ' []';
 }
 
-/** Texts that mean themselves without quotation marks. */
+/** These strings need no quotation marks. */
 const PLAIN = /^[A-Za-z_/](?:[\w ./@+-]|:(?=\S))*$/;
 const MEANS_MORE = /^(?:true|false|null|yes|no|on|off|y|n)$| $/i;
 
@@ -85,7 +84,7 @@ function string(text) {
       '\\u' + sign.charCodeAt(0).toString(16).padStart(4, '0'));
 }
 
-/** A text of several lines as lines; null if some of its white space would be lost. */
+/** Formats a string as a block scalar; null if some of its white space would be lost. */
 function block(text, indent) {
   if (!text.includes('\n') || /^\s|[ \t](?:\n|$)|\n\n$|[^\n\t\x20-\x7e\xa0-\ud7ff]|[\u2028\u2029]/.test(text)) {
     return null;
@@ -95,7 +94,7 @@ function block(text, indent) {
   return (end ? '|' : '|-') + lines.map((line) => '\n' + (line && indent + line)).join('');
 }
 
-/** YAML looks for the end of a name on the same line, and not further than 1024 characters. */
+/** An implicit key of YAML must fit on one line of at most 1024 characters. */
 function key(text, indent) {
   const name = string(text);
   return name.length > 1000 ? `? ${name}\n${indent}` : name;

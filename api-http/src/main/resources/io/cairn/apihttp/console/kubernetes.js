@@ -1,4 +1,4 @@
-// Objects as the Kubernetes API server stores them: in protobuf behind an envelope, or as JSON.
+// Objects as the Kubernetes API server stores them: as protobuf in an envelope, or as JSON.
 
 import {asText} from './bytes.js';
 
@@ -12,12 +12,12 @@ const METADATA = {
 };
 const OWNER = {1: 'kind', 3: 'name', 4: 'uid', 5: 'apiVersion', 6: 'controller', 7: 'blockOwnerDeletion'};
 
-/** Bytes that go on and on as messages within messages are no object of Kubernetes. */
+/** Messages that are nested deeper are not Kubernetes objects. */
 const INDENT_MAX = 100;
 const TIMES = new Set(['creationTimestamp', 'deletionTimestamp']);
 const MAPS = new Set(['labels', 'annotations', 'data', 'binaryData']);
 
-/** The other fields of an object, of kinds that have no spec and status. */
+/** The remaining fields of the kinds that have no spec and status. */
 const KINDS = {
   ConfigMap: {2: 'data', 3: 'binaryData', 4: 'immutable'},
   Secret: {2: 'data', 3: 'type', 5: 'immutable'},
@@ -33,7 +33,7 @@ const KINDS = {
 };
 const OTHER_KINDS = {2: 'spec', 3: 'status'};
 
-/** Which object a value is, and its text if it is stored as protobuf; null if it is none. */
+/** The kind and name of an object, and its text if it is stored as protobuf; null if the value is not an object. */
 export function kubernetes(value) {
   return MAGIC.every((byte, at) => value[at] === byte) ? fromProtobuf(value) : fromJson(value);
 }
@@ -84,7 +84,7 @@ function first(message, number) {
   return found ? found[1] : new Uint8Array();
 }
 
-/** The fields of a protobuf message in their order, numbers and bytes; null if it is none. */
+/** The fields of a protobuf message in order; null if the bytes are not a message. */
 function fields(message) {
   const found = [];
   let at = 0;
@@ -131,7 +131,7 @@ function outline(message, names, indent) {
     if (MAPS.has(name) && inner) {
       return [`${indent}${name}.${asText(first(inner, 1))}: ${readable(first(inner, 2), indent)}`];
     }
-    // A short text may be a valid message too, but a message has signs that texts do not have.
+    // A short string may parse as a message too, but a real message contains bytes that text does not.
     const text = asText(value);
     if (text !== null && (!inner?.length || /^[\x20-\x7e]*$/.test(text))) {
       return [line + readable(value, indent)];
@@ -142,7 +142,7 @@ function outline(message, names, indent) {
   });
 }
 
-/** A text whose further lines are indented, or the length of other bytes. */
+/** Formats text with its continuation lines indented, and other bytes as their length. */
 function readable(bytes, indent) {
   return asText(bytes)?.replaceAll('\n', `\n${indent}  `) ?? `${bytes.length} bytes`;
 }

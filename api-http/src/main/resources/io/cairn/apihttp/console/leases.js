@@ -1,75 +1,119 @@
-// Leases, and the keys that end with them.
+// The page Leases: when each lease expires, and which keys are deleted with it.
 
-import {call, LongAnswer} from './api.js';
-import {ask, attempt, el, notice, table} from './page.js';
-import {fromBase64, show} from './bytes.js';
+import {call, ResponseTooLong} from './api.js';
+import {fromBase64} from './bytes.js';
+import {ask} from './dialog.js';
+import {counted, duration, hexId, number} from './format.js';
+import {keyLink} from './list.js';
+import {attempt, button, el, notice, quiet, table} from './page.js';
 
-const SHOWN_AT_ONCE = 50;
-const KEYS_SHOWN = 10;
+/** Each lease takes a request. */
+const LOADED_AT_ONCE = 100;
+const KEYS_SHOWN = 5;
 
-export function leasesPage() {
-  const place = el('div', {}, el('p', {class: 'quiet'}, 'Loading …'));
+const ORDERS = {
+  'Expiry, soonest first': (one, other) => one.expiresAt - other.expiresAt,
+  'Expiry, latest first': (one, other) => other.expiresAt - one.expiresAt,
+  'TTL, longest first': (one, other) => other.granted - one.granted,
+  'Keys, most first': (one, other) => other.keyCount - one.keyCount,
+};
+
+export function leasesPage(_, signal) {
+  const place = el('div', {}, quiet('Loading …'));
+  const order = el('select', {name: 'order', onchange: () => render()}, Object.keys(ORDERS).map((name) => el('option', {}, name)));
+  let listed = {ids: [], all: true};
+  let leases = [];
+  const render = () => {
+    const {ids, all} = listed;
+    const rows = leases.toSorted(ORDERS[order.value]).map((lease) => cells(lease, load));
+    const total = `${all ? '' : 'More than '}${counted(ids.length, 'lease')}`;
+    place.replaceChildren(
+      quiet(ids.length === 0 ? 'There are no leases. A key that you create with a TTL gets one.'
+        : leases.length < ids.length ? `${total}, of which ${number(leases.length)} are loaded and sorted` : total),
+      rows.length ? table(['Lease', 'Expires in', 'TTL', 'Keys', ''], rows) : '',
+      leases.length < ids.length ? el('p', {}, button('More', more)) : '');
+  };
+  const more = async () => {
+    const before = leases;
+    const ids = listed.ids.slice(before.length, before.length + LOADED_AT_ONCE);
+    leases = [...before, ...await Promise.all(ids.map((id) => describe(id, signal)))];
+    render();
+  };
   const load = async () => {
-    const {leases, all} = await list();
-    const rows = [];
-    const more = async () => {
-      const ids = leases.slice(rows.length, rows.length + SHOWN_AT_ONCE);
-      rows.push(...await Promise.all(ids.map(({ID}) => row(ID, load))));
-      place.replaceChildren(
-        el('p', {class: 'quiet'}, leases.length === 1 ? '1 lease' : `${all ? '' : 'more than '}${leases.length.toLocaleString('en')} leases`),
-        rows.length ? table(['Lease', 'Ends in', 'Granted', 'Keys', ''], rows) : '',
-        rows.length < leases.length ? el('button', {onclick: () => attempt(more)}, 'More') : '');
-    };
+    listed = await list(signal);
+    leases = [];
     await more();
   };
-  attempt(load, () => place.replaceChildren());
-  return el('div', {}, el('h1', {}, 'Leases'), place);
-}
-
-/** All leases, or the first ones if they are more than one reads. */
-async function list() {
-  try {
-    const {leases = []} = await call('lease/leases');
-    return {leases, all: true};
-  } catch (error) {
-    if (!(error instanceof LongAnswer)) {
+  attempt(() => load().catch((error) => {
+    if (!error.denied) {
       throw error;
     }
-    return {leases: Array.from(error.start.matchAll(/"ID":\s*"(-?\d+)"/g), ([, ID]) => ({ID})), all: false};
+    place.replaceChildren(quiet('This list needs the permission to read every key that has a lease. Each key shows its own lease.'));
+  }), () => place.replaceChildren());
+  return el('div', {},
+    el('div', {class: 'line'},
+      el('h1', {}, 'Leases'), el('span', {class: 'space'}), el('label', {}, 'Sort by', order), button('Refresh', load)),
+    place);
+}
+
+/** The IDs of all leases, or of the first ones if the response is too long. */
+async function list(signal) {
+  try {
+    const {leases = []} = await call('lease/leases', {}, {signal});
+    return {ids: leases.map(({ID}) => ID), all: true};
+  } catch (error) {
+    if (!(error instanceof ResponseTooLong)) {
+      throw error;
+    }
+    return {ids: Array.from(error.start.matchAll(/"ID":\s*"(-?\d+)"/g), ([, id]) => id), all: false};
   }
 }
 
-/** How long a lease has to live, and its keys; `countless` if they are more than one reads. */
-async function timeToLive(id) {
+/** If the keys of the lease cannot be listed, `unlisted` describes them. */
+async function describe(id, signal) {
+  const timeToLive = async (keys, unlisted = '') => {
+    const lease = await call('lease/timetolive', {ID: id, keys}, {signal});
+    const left = Number(lease.TTL ?? 0);
+    const attached = lease.keys ?? [];
+    return {
+      id, left, unlisted,
+      expiresAt: Date.now() + left * 1000,
+      granted: Number(lease.grantedTTL ?? 0),
+      keys: attached.slice(0, KEYS_SHOWN).map((key) => fromBase64(key)),
+      keyCount: attached.length,
+    };
+  };
   try {
-    const {keys = [], ...lease} = await call('lease/timetolive', {ID: id, keys: true});
-    return {...lease, keys, countless: false};
+    return await timeToLive(true);
   } catch (error) {
-    if (!(error instanceof LongAnswer)) {
-      throw error;
+    if (error instanceof ResponseTooLong) {
+      return {...await timeToLive(false, 'too many to list'), keyCount: Number.MAX_SAFE_INTEGER};
     }
-    return {...await call('lease/timetolive', {ID: id}), keys: [], countless: true};
+    if (error.denied) {
+      return timeToLive(false, 'keys that you may not read');
+    }
+    throw error;
   }
 }
 
-async function row(id, load) {
-  const lease = await timeToLive(id);
-  const name = BigInt(id).toString(16);
-  const keys = lease.keys.map((key) => show(fromBase64(key)));
+function cells({id, left, expiresAt, granted, keys, keyCount, unlisted}, reload) {
   const revoke = async () => {
-    const text = lease.countless ? 'Its keys, thousands of them, are deleted with it.'
-      : keys.length === 0 ? ''
-        : keys.length === 1 ? 'Its key is deleted with it.' : `Its ${keys.length} keys are deleted with it.`;
-    if (await ask(`End lease ${name}`, [], 'End lease', {text, act: () => call('lease/revoke', {ID: id})}) !== null) {
-      notice(`Lease ${name} has ended.`);
-      await load();
+    const text = unlisted ? 'All of its keys are deleted with it.'
+      : keyCount === 0 ? 'It has no keys.' : `This deletes ${counted(keyCount, 'key')}.`;
+    if (await ask(`Revoke lease ${hexId(id)}`, [], 'Revoke', {text, act: () => call('lease/revoke', {ID: id}), danger: true}) !== null) {
+      notice(`Revoked lease ${hexId(id)}.`);
+      await reload();
     }
   };
   return [
-    el('code', {}, name),
-    Number(lease.TTL ?? 0) < 0 ? 'ended' : `${lease.TTL ?? 0} s`,
-    `${lease.grantedTTL ?? 0} s`,
-    el('span', {class: 'key'}, lease.countless ? 'thousands' : keys.slice(0, KEYS_SHOWN).join(' ') + (keys.length > KEYS_SHOWN ? ` and ${keys.length - KEYS_SHOWN} more` : '')),
-    el('button', {onclick: () => attempt(revoke)}, 'End'),
+    el('code', {}, hexId(id)),
+    left < 0 ? 'expired' : el('span', {title: `${new Date(expiresAt).toLocaleString()}, unless it is renewed`}, duration(left)),
+    duration(granted),
+    [
+      keys.map((key) => el('div', {}, keyLink(key))),
+      el('span', {class: 'quiet'},
+        unlisted || (keyCount === 0 ? 'none' : keyCount > keys.length ? `and ${number(keyCount - keys.length)} more` : '')),
+    ],
+    button('Revoke', revoke, {class: 'danger'}),
   ];
 }

@@ -1,208 +1,163 @@
-// What the pages ask of the store, in pieces that stay small however many keys there are.
+// Reads and writes keys, in pieces that stay small however many keys there are.
 
-import {call, LongAnswer, value} from './api.js';
-import {after, compare, concat, endOf, fromBase64, startsWith, toBase64} from './bytes.js';
+import {call, ResponseTooLong, value} from './api.js';
+import {after, concat, endOf, fromBase64, startsWith, toBase64} from './bytes.js';
 import {notice} from './page.js';
+import {isBefore, prefixRange, readable, wire} from './ranges.js';
 
 const PAGE_KEYS = 100;
 const SEARCH_KEYS = 1000;
 
-/** How much of a page of keys is wanted at most, and how much of a value unless it is asked for. */
-const PAGE_BYTES = 400000;
+/** How much of a value is read until the user asks for all of it. */
 const VALUE_BYTES = 200000;
-export const ZERO = Uint8Array.of(0);
 
-const STALE = 'This member has no leader. The keys are those that it has stored, and may be out of date.';
+const STALE = 'This member has no leader. It shows the keys that it has stored, which may be out of date.';
 
-/** Reads a range. During an outage the member's own keys are better than none; `serializable` then says so. */
-async function range(request, signal) {
+/** Reads a range. Without a leader, it reads the member's own state and sets `serializable` in the result. */
+async function range(request, options = {}) {
   try {
-    return await call('kv/range', request, {signal, needsLeader: true});
+    return await call('kv/range', request, {...options, needsLeader: true});
   } catch (error) {
-    if (!error.leaderless) {
+    if (!error.leaderless && !error.timedOut) {
       throw error;
     }
   }
-  const answer = await call('kv/range', {...request, serializable: true}, {signal});
+  const response = await call('kv/range', {...request, serializable: true}, options);
   notice(STALE, true);
-  return {...answer, serializable: true};
+  return {...response, serializable: true};
 }
 
-/** Keys from `start` to `end`, without their values. */
-export async function keys(start, end, limit, revision, signal) {
-  let answer;
+/** The first keys of a range, without their values. */
+async function page(bounds, limit, signal) {
   try {
-    answer = await range({
-      key: toBase64(start.length ? start : ZERO),
-      range_end: toBase64(end),
-      limit,
-      revision,
-      keys_only: true,
-    }, signal);
+    const {kvs = [], more = false} = await range({...wire(bounds), limit, keys_only: true}, {signal});
+    return {keys: kvs.map((kv) => fromBase64(kv.key)), more, limit};
   } catch (error) {
-    if (!(error instanceof LongAnswer) || limit === 1) {
+    if (!(error instanceof ResponseTooLong) || limit === 1) {
       throw error;
     }
-    return keys(start, end, Math.ceil(limit / 10), revision, signal); // These keys are long.
-  }
-  return {
-    revision: answer.header.revision,
-    keys: (answer.kvs ?? []).map((kv) => fromBase64(kv.key)),
-    more: answer.more ?? false,
-  };
-}
-
-/**
- * What lies directly below `prefix`: keys, and folders of keys that go on behind a separator. A
- * folder costs one request, whatever it holds.
- */
-export async function* entries(prefix, separator, revision, signal) {
-  const end = prefix.length ? endOf(prefix) : ZERO;
-  let start = prefix;
-  while (true) {
-    const page = await keys(start, end, PAGE_KEYS, revision, signal);
-    let folder = null;
-    for (const key of page.keys) {
-      if (folder !== null && startsWith(key, folder)) {
-        continue;
-      }
-      const cut = key.indexOf(separator, prefix.length);
-      folder = cut < 0 ? null : key.slice(0, cut + 1);
-      yield folder === null ? {key, folder: false} : {key: folder, folder: true};
-    }
-    if (!page.more) {
-      return;
-    }
-    start = folder === null ? after(page.keys.at(-1)) : endOf(folder);
+    return page(bounds, Math.ceil(limit / 10), signal); // The keys are long.
   }
 }
 
-/** The same for a user who may not see all that lies below `prefix`: what the roles of the user show of it. */
-export async function* permitted(name, prefix, separator, signal) {
-  const {roles = []} = await call('auth/user/get', {name}, {signal});
-  const seen = new Set();
-  for (const role of roles) {
-    const {perm = []} = await call('auth/role/get', {role}, {signal});
-    for (const {permType, key, range_end: end} of perm) {
-      const from = fromBase64(key);
-      if (permType === 'WRITE' || !startsWith(from, prefix)) {
-        continue;
-      }
-      for await (const entry of within(from, fromBase64(end), separator, signal)) {
-        if (!seen.has(String(entry.key))) {
-          seen.add(String(entry.key));
-          yield entry;
+/** The offset at which the names in a folder may end. A leading separator is part of the first name, as in `/registry/`. */
+export function nameOffset(folder) {
+  return Math.max(folder.length, 1);
+}
+
+/** The keys and folders directly below `prefix` that the user may read. A folder costs one request at most, whatever it holds. */
+export async function* entries(prefix, separator, signal) {
+  let folder = null;
+  for (const {start: first, end} of await readable(prefixRange(prefix))) {
+    for (let start = first, more = true; more && isBefore(start, end);) {
+      const found = await page({start, end}, PAGE_KEYS, signal);
+      for (const key of found.keys) {
+        if (folder === null || !startsWith(key, folder)) {
+          const cut = key.indexOf(separator, nameOffset(prefix));
+          folder = cut < 0 ? null : key.slice(0, cut + 1);
+          yield {key: folder ?? key, folder: folder !== null};
         }
       }
+      more = found.more;
+      start = !more ? start : folder === null ? after(found.keys.at(-1)) : endOf(folder);
     }
   }
 }
 
-async function* within(from, end, separator, signal) {
-  if (end.length > 0 && compare(endOf(from), end) === 0) {
-    yield* entries(from, separator, undefined, signal);
-    return;
-  }
-  const last = end.length ? end : after(from);
-  for (let start = from, more = true; more;) {
-    const page = await keys(start, last, PAGE_KEYS, undefined, signal);
-    yield* page.keys.map((key) => ({key, folder: false}));
-    more = page.more;
-    start = more ? after(page.keys.at(-1)) : start;
+/** The readable keys with a prefix, page by page. */
+async function* pages(prefix, signal) {
+  for (const {start, end} of await readable(prefixRange(prefix))) {
+    let found = await page({start, end}, PAGE_KEYS, signal);
+    yield found.keys;
+    for (let limit = SEARCH_KEYS; found.more; limit = Math.min(SEARCH_KEYS, found.limit * 2)) {
+      found = await page({start: after(found.keys.at(-1)), end}, limit, signal);
+      yield found.keys;
+    }
   }
 }
 
 /**
- * Keys below `prefix` that contain `wanted`, first those that go on with it, which are found at once.
- * @param looked is told now and then how many keys have been looked at
+ * The keys below `prefix` that contain `wanted`. Those in which it follows the prefix come first, because they need no scan.
+ * @param searched receives the number of keys that have been scanned
  */
-export async function* search(prefix, wanted, signal, looked) {
-  const first = concat(prefix, wanted);
-  const beginning = await keys(first, endOf(first), PAGE_KEYS, undefined, signal);
-  yield* beginning.keys;
-  const end = prefix.length ? endOf(prefix) : ZERO;
-  let count = 0;
-  // All pages are of one revision, and the next is on its way while one is looked through.
-  let next = keys(prefix, end, PAGE_KEYS, beginning.revision, signal);
-  while (next) {
-    const page = await next;
-    const limit = Math.min(SEARCH_KEYS, Math.max(1, Math.floor(PAGE_BYTES / longest(page.keys))));
-    next = page.more ? keys(after(page.keys.at(-1)), end, limit, beginning.revision, signal) : null;
-    // One that fails while the reader looks at what was found fails when it is awaited.
-    next?.catch(() => {});
-    for (const key of page.keys) {
-      if (contains(key, wanted) && !(startsWith(key, first) && isAmong(key, beginning))) {
-        yield key;
-      }
-    }
-    count += page.keys.length;
-    looked(count);
+export async function* search(prefix, wanted, signal, searched) {
+  const beginning = concat(prefix, wanted);
+  for await (const keys of pages(beginning, signal)) {
+    yield* keys.map((key) => ({key, folder: false}));
   }
-}
-
-/** How many bytes a key takes in an answer at most, as far as these tell. */
-function longest(found) {
-  return found.reduce((bytes, key) => Math.max(bytes, key.length * 4 / 3), 0) + 150;
-}
-
-/** Whether a key was on a page that began with it or before. */
-function isAmong(key, page) {
-  return !page.more || compare(key, page.keys.at(-1)) <= 0;
+  let count = 0;
+  for await (const keys of pages(prefix, signal)) {
+    yield* keys.filter((key) => contains(key, wanted) && !startsWith(key, beginning)).map((key) => ({key, folder: false}));
+    count += keys.length;
+    searched(count);
+  }
 }
 
 function contains(key, wanted) {
-  const last = key.length - wanted.length;
-  for (let at = key.indexOf(wanted[0]); at >= 0 && at <= last; at = key.indexOf(wanted[0], at + 1)) {
-    let same = 1;
-    while (same < wanted.length && key[at + same] === wanted[same]) {
-      same++;
-    }
-    if (same === wanted.length) {
+  for (let at = key.indexOf(wanted[0]); at >= 0; at = key.indexOf(wanted[0], at + 1)) {
+    if (startsWith(key.subarray(at), wanted)) {
       return true;
     }
   }
   return false;
 }
 
+/** The key-values of some ranges as the gateway returns them, in pages of `limit` that are all read at one revision. */
+export async function* snapshot(ranges, limit, signal) {
+  let revision;
+  for (const {start: first, end} of ranges) {
+    for (let start = first; start !== null;) {
+      const {header, kvs = [], more} = await range({...wire({start, end}), limit, revision}, {signal, bytesMax: Infinity});
+      revision ??= header.revision;
+      yield kvs;
+      start = more ? after(fromBase64(kvs.at(-1).key)) : null;
+    }
+  }
+}
+
 /**
- * One key at a revision, null if there is none. Of a long value only the beginning is read, unless
- * all of it is wanted; `rest` then says how many bytes are missing.
+ * One key at a revision; null if it does not exist. Unless `whole` is set, only the beginning of a long value is read, and `rest`
+ * is the number of missing bytes.
  */
 export async function read(key, revision, {whole = false} = {}) {
-  const answer = await range({key: toBase64(key), revision, keys_only: true});
-  if (!answer.kvs) {
+  // Sorting by value makes the store read the record, and only the record has the lease.
+  const response = await range({key: toBase64(key), revision, keys_only: true, sort_target: 'VALUE'});
+  if (!response.kvs) {
     return null;
   }
-  const at = revision ?? answer.header.revision;
-  const part = await value(key, at, whole ? Infinity : VALUE_BYTES, answer.serializable);
-  return {...keyValue(answer.kvs[0]), ...part};
+  const [kv] = response.kvs;
+  const part = await value(key, revision ?? response.header.revision, whole ? Infinity : VALUE_BYTES, response.serializable);
+  return {key, created: kv.create_revision, changed: kv.mod_revision, version: kv.version, lease: kv.lease ?? '0', ...part};
 }
 
-export function keyValue(kv) {
-  return {
-    key: fromBase64(kv.key),
-    value: fromBase64(kv.value),
-    created: kv.create_revision,
-    changed: kv.mod_revision,
-    version: kv.version,
-    lease: kv.lease ?? '0',
-    rest: 0,
-  };
+/** A key that `read` has returned, with its whole value. */
+export async function completed(kv) {
+  // The revision of the last change may be compacted, but then it is the current version.
+  const whole = kv.rest === 0 ? kv : await read(kv.key, kv.changed, {whole: true}).catch((error) => {
+    if (!error.compacted) {
+      throw error;
+    }
+    return read(kv.key, undefined, {whole: true});
+  });
+  if (whole?.changed !== kv.changed) {
+    throw new Error('This version of the key has been compacted.');
+  }
+  return whole;
 }
 
 /**
- * Changes a key if it still has the revision that the reader saw, 0 for none.
- * @returns whether it was changed
+ * Runs an operation if the key was last changed at the revision `seen`, or does not exist if that is 0.
+ * @returns whether the operation ran
  */
 export async function change(key, seen, operation) {
-  const answer = await call('kv/txn', {
+  const {succeeded = false} = await call('kv/txn', {
     compare: [{key: toBase64(key), target: 'MOD', result: 'EQUAL', mod_revision: seen}],
     success: [operation],
   });
-  return answer.succeeded ?? false;
+  return succeeded;
 }
 
-/** The versions of a key, newest first, as far as history is kept. */
+/** The versions of a key that have not been compacted, newest first. */
 export async function* versions(current) {
   for (let kv = current; kv !== null;) {
     yield kv;
@@ -212,11 +167,10 @@ export async function* versions(current) {
     try {
       kv = await read(kv.key, String(BigInt(kv.changed) - 1n));
     } catch (error) {
-      if (error.message.includes('compacted')) {
+      if (error.compacted) {
         return;
       }
       throw error;
     }
   }
 }
-

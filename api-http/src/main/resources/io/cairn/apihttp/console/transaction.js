@@ -1,10 +1,10 @@
-// Several conditions and operations in one step.
+// The page Transaction: conditions and operations that run atomically.
 
 import {call} from './api.js';
 import {attempt, el, notice, table} from './page.js';
 import {asText, fromBase64, read, show, toBase64} from './bytes.js';
 
-/** What was asked and answered last: a reader may look at other pages, or log in again, before it is complete. */
+/** The page is kept, because the user may visit other pages or log in again before the transaction is complete. */
 let page;
 
 /** Values are taken as they are typed; keys may have `\xNN` for a byte. */
@@ -35,26 +35,26 @@ function build() {
     failure: part('Otherwise', OPERATIONS),
   };
   parts.success.add();
-  const result = el('div');
+  const output = el('div');
   const run = async () => {
     const request = Object.fromEntries(Object.entries(parts).map(([name, {rows}]) => [name, rows()]));
-    const answer = await call('kv/txn', request);
+    const result = await call('kv/txn', request);
     const conditions = request.compare.length > 0;
-    notice(!conditions ? 'Done.' : answer.succeeded ? 'The conditions held.' : 'The conditions did not hold.');
-    result.replaceChildren(
-      el('h2', {}, `Answer at revision ${answer.header.revision}`),
-      table(['Operation', 'Result'], (answer.responses ?? []).map((response, at) =>
-        describe(response, (answer.succeeded ? request.success : request.failure)[at]))));
+    notice(!conditions ? 'Done.' : result.succeeded ? 'The conditions held.' : 'The conditions did not hold.');
+    output.replaceChildren(
+      el('h2', {}, `Result at revision ${result.header.revision}`),
+      table(['Operation', 'Result'], (result.responses ?? []).map((response, at) =>
+        describe(response, (result.succeeded ? request.success : request.failure)[at]))));
   };
   return el('div', {},
     el('h1', {}, 'Transaction'),
     el('form', {onsubmit: (event) => { event.preventDefault(); attempt(run); }},
       Object.values(parts).map(({element}) => element),
       el('p', {}, el('button', {class: 'main'}, 'Run'))),
-    result);
+    output);
 }
 
-/** What was done, and what came of it. */
+/** Describes an operation and its result. */
 function describe(response, operation) {
   const [{key}] = Object.values(operation);
   const name = el('span', {class: 'key'}, show(fromBase64(key)));
@@ -62,7 +62,8 @@ function describe(response, operation) {
     const [kv] = response.response_range.kvs ?? [];
     const value = fromBase64(kv?.value);
     return [['read ', name], kv
-      ? [el('div', {class: 'key'}, asText(value) ?? show(value)), el('div', {class: 'quiet'}, `changed at revision ${kv.mod_revision}, version ${kv.version}`)]
+      ? [el('div', {class: 'key'}, asText(value) ?? show(value)),
+        el('div', {class: 'quiet'}, `changed at revision ${kv.mod_revision}, version ${kv.version}`)]
       : 'no such key'];
   }
   if (response.response_delete_range) {
@@ -76,7 +77,7 @@ function part(title, kinds) {
   const add = () => {
     const value = el('textarea', {placeholder: 'Value', 'aria-label': 'Value', rows: 1, spellcheck: 'false'});
     const takesValue = (event) => { value.hidden = kinds[event.target.value].length < 2; };
-    const kind = el('select', {'aria-label': 'What', onchange: takesValue},
+    const kind = el('select', {'aria-label': 'Kind', onchange: takesValue},
       Object.keys(kinds).map((name) => el('option', {}, name)));
     takesValue({target: kind});
     list.append(el('div', {class: 'line'},

@@ -1,4 +1,4 @@
-// Ways to look at a value.
+// The forms in which a value can be shown.
 
 import {el} from './page.js';
 import {asText, hex} from './bytes.js';
@@ -9,13 +9,12 @@ import {layOut as layOutXml} from './xml.js';
 const TEXT_AT_ONCE = 20000;
 const LINES_COMPARED_MAX = 2000;
 
-/** Longer values are shown as they are: to format them would hold up the page. */
+/** Longer values are shown unformatted, because formatting would stall the page. */
 const FORMATTED_MAX = 500000;
 const HEX_MAX = 65536;
 
 /**
- * The forms in which a value can be shown, the first one suits it best. Each has a name, its text,
- * and the language for its colours if it is in one.
+ * The forms of a value, the most suitable one first. Each has a `name` and a `text`, and may have a `language` for highlighting.
  */
 export function forms(value) {
   const text = asText(value);
@@ -39,11 +38,11 @@ function inLanguage(text) {
   if (xml !== null) {
     return [{name: 'XML', text: xml, language: 'xml'}];
   }
-  // Its comments and line breaks are part of it, so it is shown as it is.
+  // YAML is not reformatted, because its comments and line breaks matter.
   return isYaml(text) ? [{name: 'YAML', text, language: 'yaml'}] : [];
 }
 
-/** Whether all lines that are not indented name something or belong to a list. */
+/** Whether every line that is not indented is a mapping key or a list item. */
 function isYaml(text) {
   const lines = text.split('\n').filter((line) => /^[^\s#]/.test(line));
   return lines.some((line) => line !== '---')
@@ -55,7 +54,7 @@ function binary(value) {
   return object ? [{name: 'Kubernetes', text: object.text, language: 'yaml'}] : [];
 }
 
-/** What has a colour of its own in each language. The colours change nothing in the text. */
+/** The highlighted tokens of each language. The name of a group is its CSS class. */
 const COLOURS = {
   json: /(?<name>"(?:[^"\\\n]|\\.)*"(?=:))|(?<string>"(?:[^"\\\n]|\\.)*")|(?<word>[\w.+-]+)/g,
   yaml: new RegExp([
@@ -69,14 +68,14 @@ const COLOURS = {
   xml: /(?<quiet><!--[^]*?-->)|(?<name><(?:[^"'<>]|"[^"]*"|'[^']*')+>)/g,
 };
 
-/** A form of a value, in pieces that a browser lays out at once, however long it is. */
+/** Shows a form of a value in pieces that the browser lays out quickly. */
 export function view({text, language}) {
   const pre = el('pre', {tabindex: 0});
   let shown = 0;
   const more = el('button', {onclick: () => add()}, 'Show more');
   const add = () => {
     const line = text.lastIndexOf('\n', shown + TEXT_AT_ONCE) + 1;
-    // A line that is longer is cut, but not within a character of two units.
+    // A longer line is cut, but not within a surrogate pair.
     const cut = shown + TEXT_AT_ONCE + (/[\udc00-\udfff]/.test(text[shown + TEXT_AT_ONCE]) ? 1 : 0);
     const end = shown + TEXT_AT_ONCE >= text.length ? text.length : line > shown ? line : cut;
     pre.append(...coloured(text.slice(shown, end), language));
@@ -87,7 +86,7 @@ export function view({text, language}) {
   return [pre, more];
 }
 
-/** A part of a text in the colours of its language. */
+/** Highlights a piece of text. */
 function coloured(text, language) {
   if (!language) {
     return [text];
@@ -102,7 +101,7 @@ function coloured(text, language) {
   return [...parts, text.slice(at)];
 }
 
-/** What changed from one value to the next, line by line. */
+/** Compares two values line by line. */
 export function difference(older, newer) {
   if (Math.max(older.length, newer.length) > FORMATTED_MAX) {
     return el('p', {class: 'quiet'}, 'The values are too long to compare here.');
@@ -112,7 +111,7 @@ export function difference(older, newer) {
   if (from.length > LINES_COMPARED_MAX || to.length > LINES_COMPARED_MAX) {
     return el('p', {class: 'quiet'}, 'The values are too long to compare here.');
   }
-  // The lengths of the longest common subsequences of all ends.
+  // The lengths of the longest common subsequences of all pairs of suffixes.
   const width = to.length + 1;
   const common = new Uint16Array((from.length + 1) * width);
   for (let i = from.length - 1; i >= 0; i--) {
@@ -140,8 +139,8 @@ export function difference(older, newer) {
 }
 
 /**
- * A text from a form, which knows one kind of line ends only. Lines that the reader left alone keep the ends that they had
- * in `before`; others end as its first line does.
+ * Restores the line ends that a text area has normalized. Unchanged lines keep the ends that they had in `before`, and the
+ * others get that of its first line.
  */
 export function withLineEndsOf(before, edited) {
   const lines = (text) => text.match(/[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+$/g) ?? [];

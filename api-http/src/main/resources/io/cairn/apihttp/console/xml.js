@@ -1,11 +1,10 @@
-// XML laid out for readers. Only white space between elements changes: tags, texts, references and
-// comments stay as they were written.
+// Formats XML. Only the white space between elements changes; tags, text, references and comments stay as they were written.
 
 const TOKEN = /<!--[^]*?-->|<!\[CDATA\[[^]*?\]\]>|<\?[^]*?\?>|<(?:[^"'>]|"[^"]*"|'[^']*')+>|[^<]+/g;
 
-/** The text with a line for each element; null if it is no well-formed XML. Browsers limit its depth. */
+/** Puts each element on a line; null if the text is not well-formed XML. The browser limits the depth. */
 export function layOut(text) {
-  // Declarations within the document could give everything in it another meaning.
+  // An internal DTD could change the meaning of everything in the document.
   if (!/^\s*</.test(text) || /<!DOCTYPE[^>]*\[/.test(text)
       || new DOMParser().parseFromString(text, 'application/xml').querySelector('parsererror')) {
     return null;

@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +34,8 @@ final class Browser implements AutoCloseable {
 
   /** Keys as the protocol names them. */
   static final String ENTER = "\uE007";
+
+  static final String CONTROL = "\uE009";
 
   static final String DOWN = "\uE015";
 
@@ -198,13 +199,17 @@ final class Browser implements AutoCloseable {
     return call("POST", session + "/goog/cdp/execute", body).getAsJsonObject();
   }
 
-  void resize(int width, int height) throws Exception {
-    call("POST", session + "/window/rect", Map.of("width", width, "height", height));
+  /** Sets the size of the viewport, which may be narrower than a window can be. */
+  void emulateScreen(int width, int height) throws Exception {
+    devTools(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
   }
 
-  void screenshot(Path file) throws Exception {
-    Files.write(
-        file, Base64.getDecoder().decode(call("GET", session + "/screenshot", null).getAsString()));
+  void downloadTo(Path directory) throws Exception {
+    devTools(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", directory.toString()));
   }
 
   private JsonElement call(String method, String path, @Nullable Object body)

@@ -3,15 +3,12 @@ package io.cairn.endtoend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import io.cairn.endtoend.Eventually;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,9 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final Pattern WRITES =
-      Pattern.compile("Writes\\s+[\\d.]+ a second, [\\d.]+ ms on average, 99 % within \\d+ ms");
-
   private static final String HELD = "return window.isHeld === true";
 
   private HttpServer server;
@@ -34,8 +28,7 @@ final class ConsoleIT {
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
-    server =
-        HttpServer.start(folder, "--listen-peer-urls=https://127.0.0.1:0", "--peer-auto-tls=true");
+    server = HttpServer.start(folder);
     browser = Browser.start(folder).orElseThrow(() -> new IllegalStateException("needs Chromium"));
     console = server.request("/console/").build().uri().toString();
   }
@@ -75,7 +68,7 @@ final class ConsoleIT {
 
     browser.click("button", "Delete");
     browser.click("button[@value='yes']", "Delete");
-    browser.awaitText("There is no such key any more.");
+    browser.awaitText("This key does not exist.");
     assertThat(server.get("/kv/app/config/web").statusCode()).isEqualTo(404);
   }
 
@@ -89,7 +82,7 @@ final class ConsoleIT {
 
     browser.click("button", "Save");
 
-    browser.awaitText("was changed meanwhile; nothing was saved");
+    browser.awaitText("Another client has changed shared, so nothing was done");
     browser.awaitText("theirs");
     assertThat(browser.text()).contains("Your text, which was not saved", "edited");
     assertThat(server.get("/kv/shared").body()).isEqualTo("theirs");
@@ -103,11 +96,19 @@ final class ConsoleIT {
     browser.type("key", "kept");
     var _ =
         browser.run(
-            "const real = window.fetch; window.fetch = () => { window.fetch = real;"
-                + " return Promise.reject(new TypeError('down')); };");
+            """
+            const real = window.fetch;
+            window.fetch = (url, options) => {
+              if (!url.endsWith('/txn')) {
+                return real(url, options);
+              }
+              window.fetch = real;
+              return Promise.reject(new TypeError('down'));
+            };
+            """);
 
     browser.press(Browser.ENTER);
-    browser.awaitText("Not saved: The member does not answer.");
+    browser.awaitText("Not saved: The member does not respond.");
     browser.click("button", "Save");
 
     browser.awaitText("Saved kept.");
@@ -127,12 +128,12 @@ final class ConsoleIT {
     browser.awaitText("Your text has not been saved.");
     var _ = browser.run("history.back()");
     browser.click("button", "Save");
-    browser.awaitText("Not saved: the key taken exists already.");
+    browser.awaitText("Not saved: the key taken already exists.");
     browser.type("key", "free");
     browser.click("button", "Save");
 
     browser.awaitText("Saved free.");
-    browser.awaitText("1, all answer"); // The page to which the reader went back.
+    browser.awaitText("The cluster is healthy"); // The page to which the reader went back.
     assertThat(server.get("/kv/free").body()).isEqualTo("long in the making");
     assertThat(server.get("/kv/taken").body()).isEqualTo("theirs");
   }
@@ -236,12 +237,15 @@ final class ConsoleIT {
     browser.open(console + "#keys");
     var _ =
         browser.run(
-            "window.fetch = (_, {signal}) => new Promise((_, reject) =>"
-                + " signal.addEventListener('abort', () => reject(signal.reason)));");
+            """
+            const real = window.fetch;
+            window.fetch = (url, options) => !url.endsWith('/range') ? real(url, options) : new Promise((_, reject) =>
+              options.signal.addEventListener('abort', () => reject(options.signal.reason)));
+            """);
 
     for (String wanted : new String[] {"one", "two"}) {
       browser.type("wanted", wanted);
-      browser.click("button", "Search here");
+      browser.click("button", "Search");
     }
 
     assertThat(browser.runWaiting("await 0; return document.body.innerText").getAsString())
@@ -261,7 +265,7 @@ final class ConsoleIT {
             location.hash = 'leases';
             """);
 
-    browser.awaitText("more than ");
+    browser.awaitText("More than ");
     browser.awaitText("694d"); // Their ids in hexadecimal begin so.
   }
 
@@ -326,7 +330,6 @@ final class ConsoleIT {
     assertThat(requests).isLessThanOrEqualTo(4);
   }
 
-  /** The picture in the manual: {@code -Dcairn.screenshots=../../docs/images} makes it anew. */
   @Test
   void valueIsShownInTheFormThatSuitsIt() throws Exception {
     for (String service : new String[] {"billing", "search", "web"}) {
@@ -335,11 +338,6 @@ final class ConsoleIT {
     }
     browser.open(console + "#keys/services%2Fweb");
     browser.awaitText("\"replicas\": 3");
-
-    String folder = System.getProperty("cairn.screenshots", "");
-    if (!folder.isEmpty()) {
-      browser.screenshot(Files.createDirectories(Path.of(folder)).resolve("console.png"));
-    }
   }
 
   @Test
@@ -386,60 +384,6 @@ final class ConsoleIT {
   }
 
   @Test
-  void alarmSaysWhatToDo() throws Exception {
-    String member =
-        JsonParser.parseString(server.post("/v3/cluster/member/list", "{}").body())
-            .getAsJsonObject()
-            .getAsJsonArray("members")
-            .get(0)
-            .getAsJsonObject()
-            .get("ID")
-            .getAsString();
-    var _ =
-        server.post(
-            "/v3/maintenance/alarm",
-            "{\"action\":\"ACTIVATE\",\"memberID\":\"%s\",\"alarm\":\"NOSPACE\"}"
-                .formatted(member));
-    browser.open(console + "#cluster");
-    browser.awaitText("default is full, so nothing can be written. Delete what is not needed");
-
-    browser.click("button", "Switch alarms off");
-
-    browser.awaitText("The alarms are off.");
-    assertThat(server.put("/kv/after-the-alarm", "x").statusCode()).isEqualTo(204);
-  }
-
-  @Test
-  void narrowWindowNeedsNoScrollingSideways() throws Exception {
-    browser.resize(600, 900);
-    try {
-      browser.open(console + "#cluster");
-      browser.awaitText("1, all answer");
-
-      assertThat(
-              browser.run("return document.scrollingElement.scrollWidth - innerWidth").getAsInt())
-          .isLessThanOrEqualTo(0);
-    } finally {
-      browser.resize(1280, 900);
-    }
-  }
-
-  @Test
-  void clusterShowsItsLoadAndItsCertificates() throws Exception {
-    browser.open(console + "#cluster");
-    browser.awaitText("1, all answer");
-    browser.awaitText("364 days left");
-
-    Eventually.holds(
-        "the page shows how long writes take",
-        PATIENCE,
-        () -> {
-          var _ = server.put("/kv/load", "value");
-          return WRITES.matcher(browser.text()).find();
-        });
-  }
-
-  @Test
   void pagesWithoutDataAreShown() throws Exception {
     for (String page : new String[] {"leases", "transaction"}) {
       browser.open(console + "#" + page);
@@ -467,80 +411,5 @@ final class ConsoleIT {
 
   private String focused() throws Exception {
     return browser.run("return document.activeElement.textContent").getAsString();
-  }
-
-  @Test
-  void userSeesWhatItsRolesPermit(@TempDir Path folder) throws Exception {
-    try (HttpServer closed = HttpServer.start(folder, "--bcrypt-cost=4")) {
-      var _ = closed.put("/kv/shop/orders/1", "open");
-      var _ = closed.put("/kv/secret", "hidden");
-      for (int i = 100; i < 250; i++) {
-        put(closed, Bytes.utf8("visitors/" + i), Bytes.EMPTY);
-      }
-      closed.post("/v3/auth/user/add", "{\"name\":\"shop\",\"password\":\"secret\"}");
-      closed.post("/v3/auth/role/add", "{\"name\":\"shop\"}");
-      grant(closed, "shop/", "shop0");
-      grant(closed, "visitors/1", "visitors/249");
-      closed.post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
-      closed.post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
-      closed.post("/v3/auth/user/grant", "{\"user\":\"shop\",\"role\":\"shop\"}");
-      closed.post("/v3/auth/enable", "{}");
-      browser.open(closed.request("/console/").build().uri().toString());
-      browser.awaitText("log in first");
-
-      browser.click("button", "Log in");
-      browser.type("name", "root");
-      browser.type("password", "wrong");
-      browser.press(Browser.ENTER);
-      browser.awaitText("the password is wrong");
-      browser.type("password", "secret");
-      browser.press(Browser.ENTER);
-      browser.awaitText("1, all answer");
-      browser.click("button", "Log out root");
-      browser.awaitText("log in first");
-
-      logIn("shop");
-      browser.click("a", "Keys");
-      browser.awaitText("shop/orders/");
-      // Also lines beyond the window, which are no text of the page as a reader sees it.
-      Eventually.holds("all keys are listed", PATIENCE, () -> listed().contains("visitors/248"));
-      assertThat(listed()).doesNotContain("secret", "visitors/249");
-      browser.click("a", "Access");
-      browser.awaitText("Your user has no permission for this.");
-      browser.open(closed.request("/console/").build().uri() + "#keys/secret%2F");
-      browser.awaitText("There are no keys that shop may read.");
-
-      browser.open(closed.request("/console/").build().uri() + "#keys/shop%2Forders%2F1");
-      browser.click("button", "Edit");
-      browser.type("value", "closed");
-      var _ = browser.run("sessionStorage.setItem('cairn-token', 'ended.1')");
-      browser.click("button", "Save");
-      browser.awaitText("Not saved: Your login has ended");
-      browser.click("dialog//button", "Log in");
-      browser.type("name", "shop");
-      browser.type("password", "secret");
-      browser.press(Browser.ENTER);
-      browser.awaitText("Log out shop");
-      browser.press(Browser.ENTER); // The focus is on the button that saves.
-      browser.awaitText("Not saved: Your user has no permission for this.");
-    }
-  }
-
-  private String listed() throws Exception {
-    return browser.run("return document.querySelector('.list')?.textContent ?? ''").getAsString();
-  }
-
-  private static void grant(HttpServer closed, String from, String to) throws Exception {
-    String range =
-        "{\"permType\":\"READ\",\"key\":\"%s\",\"range_end\":\"%s\"}"
-            .formatted(HttpServer.base64(from), HttpServer.base64(to));
-    closed.post("/v3/auth/role/grant", "{\"name\":\"shop\",\"perm\":" + range + "}");
-  }
-
-  private void logIn(String user) throws Exception {
-    browser.click("button", "Log in");
-    browser.type("name", user);
-    browser.type("password", "secret");
-    browser.click("button[@value='yes']", "Log in");
   }
 }

@@ -76,6 +76,9 @@ final class ConsoleWithManyKeysIT {
       window.rows = () => document.querySelectorAll('.list li').length;
       window.lists = (text) => [...document.querySelectorAll('.list button')]
         .some((button) => button.textContent === text);
+      window.sized = (name, keys) => [...document.querySelectorAll('.list li')]
+        .some((item) => item.textContent.startsWith(name + keys.toLocaleString('en') + ' keys'));
+      window.says = (text) => document.body.textContent.includes(text);
       window.shown = (text) => document.querySelector('section[aria-label=Key]')
         ?.textContent.includes(text);
       """;
@@ -173,8 +176,12 @@ final class ConsoleWithManyKeysIT {
     int event = KEYS / 3 + round;
     Map<String, String> steps = new LinkedHashMap<>();
     steps.put("all keys", "() => { location.hash = 'keys/'; }, () => lists('pods/')");
+    steps.put(
+        "counts",
+        "() => {}, () => sized('pods/', %d) && shown('Most space')".formatted(KEYS * 4 / 10));
     steps.put("folders", "() => { location.hash = 'keys/pods%2F'; }, () => lists('ns-0/')");
     steps.put("many keys", "() => { location.hash = 'keys/events%2F'; }, () => lists('event-0')");
+    steps.put("ranking", "() => {}, () => shown('Most space') && button('More')");
     steps.put("next page", "() => button('More').click(), () => rows() > 220");
     steps.put(
         "key",
@@ -183,18 +190,22 @@ final class ConsoleWithManyKeysIT {
     steps.put("history", "() => button('History').click(), () => shown('first version')");
     steps.put("search by beginning", search("event-" + event) + ", () => rows() === 1");
     steps.put("back", "() => { location.hash = 'keys/'; }, () => lists('pods/')");
-    steps.put(
-        "search everywhere",
-        search("pod-" + pod) + ", () => document.body.textContent.includes('keys searched')");
+    steps.put("search everywhere", search("pod-" + pod) + ", () => says('keys searched')");
     steps.put(
         "long value",
         "() => { location.hash = 'keys/long%2Ftext'; }, () => shown('These are the first')");
+    steps.put(
+        "cluster",
+        "() => { location.hash = 'cluster'; }, () => says((%d).toLocaleString('en'))"
+            .formatted(KEYS + 1));
+    steps.put("changes", "() => { location.hash = 'changes'; }, () => says('Waiting for changes')");
+    steps.put("leases", "() => { location.hash = 'leases'; }, () => says('There are no leases')");
     return steps;
   }
 
   private static String search(String wanted) {
     return ("() => { document.querySelector('[name=wanted]').value = '%s';"
-            + " button('Search here').click(); }")
+            + " button('Search').click(); }")
         .formatted(wanted);
   }
 

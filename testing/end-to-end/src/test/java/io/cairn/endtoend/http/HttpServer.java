@@ -4,7 +4,12 @@ package io.cairn.endtoend.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
+import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.StoreService;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +28,9 @@ import java.util.stream.Stream;
 
 /** A server in this process, and what an HTTP client asks it. */
 final class HttpServer implements AutoCloseable {
+  /** The password of the users of {@link #addUser}. */
+  static final String PASSWORD = "password";
+
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final EmbeddedServer server;
@@ -35,17 +43,45 @@ final class HttpServer implements AutoCloseable {
 
   /** Starts an empty store. */
   static HttpServer start(Path data, String... options) throws Exception {
+    return start(new StandardDistribution(), data, options);
+  }
+
+  static HttpServer start(Distribution distribution, Path data, String... options)
+      throws Exception {
     String[] all =
         Stream.concat(
                 Stream.of("--data-dir=" + data.resolve("data"), "--backend=memory"),
                 Stream.of(options))
             .toArray(String[]::new);
-    return new HttpServer(EmbeddedServer.start(all));
+    return new HttpServer(EmbeddedServer.start(distribution, all));
   }
 
   /** The store itself, to fill it quickly. */
   StoreService store() {
     return server.store();
+  }
+
+  /** The address of a page of the console. */
+  String console(String page) {
+    return server.clientUrl() + "/console/#" + page;
+  }
+
+  /** Writes a key without access control. */
+  void putLocally(String key, String value) {
+    var put = PutRequest.of(Bytes.utf8(key), Bytes.utf8(value));
+    var _ = store().kv().put(Caller.LOCAL, put).toCompletableFuture().join();
+  }
+
+  /** Adds a user who has a role of the same name. */
+  void addUser(String name) throws Exception {
+    post("/v3/auth/user/add", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(name, PASSWORD));
+    post("/v3/auth/role/add", "{\"name\":\"%s\"}".formatted(name));
+    post("/v3/auth/user/grant", "{\"user\":\"%s\",\"role\":\"%s\"}".formatted(name, name));
+  }
+
+  void permitReading(String role, String key, String end) throws Exception {
+    String range = "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64(key), base64(end));
+    post("/v3/auth/role/grant", "{\"name\":\"%s\",\"perm\":%s}".formatted(role, range));
   }
 
   /** Base64, as the gateway wants keys and values. */

@@ -1,0 +1,128 @@
+// The summary of a folder: its size, the entries that take the most space and writes, and the actions on all of its keys.
+
+import {call} from './api.js';
+import {show} from './bytes.js';
+import {ask} from './dialog.js';
+import {counted, estimate, size} from './format.js';
+import {keyAddress, keyLink} from './list.js';
+import {bar, button, download, el, field, notice, quiet} from './page.js';
+import {isRestricted, prefixRange, readable, wire} from './ranges.js';
+import {countKeys, KEY_BYTES_MAX, ranking, sizesOf} from './sizes.js';
+import {entries, nameOffset, snapshot} from './store.js';
+
+const RANKED_MAX = 6;
+
+/** A sample of keys can miss a folder of few large values, so the first entries of the list are measured too. */
+const LISTED_CANDIDATES_MAX = 32;
+
+/** The browser holds a download in memory. */
+const DOWNLOAD_BYTES_MAX = 64 << 20;
+const DOWNLOAD_KEYS_MAX = 100000;
+const DOWNLOAD_PAGE_BYTES = 400000;
+
+export function folderView(folder, separator, signal) {
+  const summary = el('div', {}, quiet('Measuring …'));
+  summarize(folder, separator, signal).then(
+    (elements) => summary.replaceChildren(...elements),
+    (error) => summary.replaceChildren(el('p', {class: 'bad'}, `The folder cannot be measured. ${error.message}`)));
+  return el('div', {}, el('h1', {class: folder.length ? 'key' : ''}, show(folder) || 'All keys'), summary);
+}
+
+async function summarize(folder, separator, signal) {
+  const ranges = await readable(prefixRange(folder));
+  const found = await ranking(ranges, nameOffset(folder), separator, signal);
+  if (found.size.keys === 0) {
+    return [quiet('The folder is empty.')];
+  }
+  const {largest, total} = await measureLargest(folder, separator, found, signal);
+  const restricted = isRestricted(ranges, prefixRange(folder));
+  const label = (key) => show(key.subarray(folder.length)) || show(key);
+  return [
+    el('p', {}, el('strong', {}, counted(total.keys, 'key')), restricted ? ' that you may read' : '',
+      `, ${estimate(total)} without history`),
+    el('div', {class: 'line'},
+      button('Watch', () => location.assign('#changes/' + encodeURIComponent(show(folder)))),
+      button('Download', () => downloadFolder(folder, ranges, total, signal)),
+      el('span', {class: 'space'}),
+      folder.length ? button('Delete folder', () => deleteFolder(folder, separator, ranges), {class: 'danger'}) : null),
+    el('h2', {}, 'Most space'),
+    bars(largest.map((entry) => ({key: entry.key, amount: entry.bytes, text: estimate(entry)})), label),
+    el('h2', {}, 'Most writes recently'),
+    found.busiest.length ? bars(found.busiest.map((entry) => ({...entry, text: counted(entry.amount, 'write')})), label)
+      : quiet('None of the latest writes that the member has in memory is in this folder.'),
+  ];
+}
+
+/** The largest entries and the size of the folder. Each candidate is measured separately, which is more accurate than one sample. */
+async function measureLargest(folder, separator, found, signal) {
+  if (found.size.exact) {
+    return {largest: found.largest.map(({key, amount}) => ({key, bytes: amount, exact: true})), total: found.size};
+  }
+  const candidates = new Map();
+  for await (const entry of entries(folder, separator, signal)) {
+    if (candidates.set(String(entry.key), entry).size === LISTED_CANDIDATES_MAX) {
+      break;
+    }
+  }
+  found.largest.forEach(({key}) => candidates.set(String(key), {key, folder: key.indexOf(separator, nameOffset(folder)) >= 0}));
+  const measurable = [...candidates.values()].filter(({key}) => key.length <= KEY_BYTES_MAX);
+  const sizes = await sizesOf(measurable, signal);
+  const sum = (property) => sizes.reduce((all, each) => all + each[property], 0);
+  const isComplete = sum('keys') >= found.size.keys;
+  return {
+    largest: sizes.map((each, at) => ({...each, key: measurable[at].key})).sort((one, other) => other.bytes - one.bytes),
+    total: isComplete ? {keys: sum('keys'), bytes: sum('bytes'), exact: sizes.every(({exact}) => exact)}
+      : {...found.size, bytes: Math.max(found.size.bytes, sum('bytes'))},
+  };
+}
+
+function bars(ranked, label) {
+  return el('ol', {class: 'ranking'}, ranked.slice(0, RANKED_MAX).map(({key, amount, text}) =>
+    el('li', {}, keyLink(key, label(key)), bar(amount / ranked[0].amount, text), el('span', {class: 'quiet'}, text))));
+}
+
+/** The file has the field `kvs` of a range response, so keys and values are in Base64. */
+async function downloadFolder(folder, ranges, total, signal) {
+  const tooLarge = new Error(`The console downloads at most ${counted(DOWNLOAD_KEYS_MAX, 'key')} and ${size(DOWNLOAD_BYTES_MAX)}. `
+    + 'Use etcdctl get --prefix for this folder.');
+  if (total.bytes > DOWNLOAD_BYTES_MAX || total.keys > DOWNLOAD_KEYS_MAX) {
+    throw tooLarge;
+  }
+  const limit = Math.min(1000, Math.ceil(DOWNLOAD_PAGE_BYTES * total.keys / total.bytes));
+  const parts = [];
+  let keys = 0;
+  let bytes = 0;
+  for await (const kvs of snapshot(ranges, limit, signal)) {
+    parts.push(new Blob(kvs.map((kv) => `${keys++ ? ',' : ''}\n${JSON.stringify(kv)}`)));
+    bytes += kvs.reduce((all, {key, value = ''}) => all + (key.length + value.length) * 3 / 4, 0);
+    if (bytes > DOWNLOAD_BYTES_MAX) {
+      throw tooLarge; // The estimate was too low.
+    }
+    notice(`Read ${counted(keys, 'key')} …`);
+  }
+  download(`${show(folder).replace(/^\W+|\W+$/g, '') || 'keys'}.json`, ['{"kvs": [', ...parts, '\n]}\n']);
+  notice(`Downloaded ${counted(keys, 'key')}.`);
+}
+
+async function deleteFolder(folder, separator, ranges) {
+  const name = show(folder);
+  const keys = counted(await countKeys(ranges), 'key');
+  const act = (data) => {
+    if (data.get('folder') !== name) {
+      throw new Error(`Type ${name} to confirm.`);
+    }
+    return call('kv/deleterange', wire(prefixRange(folder)));
+  };
+  const response = await ask('Delete folder', [field('Folder', {name: 'folder', required: true, autocomplete: 'off'})], 'Delete', {
+    text: `This deletes every key that begins with ${name}: ${keys}`
+      + `${isRestricted(ranges, prefixRange(folder)) ? ', and any that you may not read' : ''}. Type the name of the folder to confirm.`,
+    act,
+    danger: true,
+  });
+  if (response !== null) {
+    const cut = folder.lastIndexOf(separator, -2);
+    // The notice has to follow the change of page, which clears it.
+    addEventListener('hashchange', () => setTimeout(notice, 0, `Deleted ${counted(Number(response.deleted ?? 0), 'key')}.`), {once: true});
+    location.assign(keyAddress(folder.slice(0, cut > 0 ? cut + 1 : 0)));
+  }
+}

@@ -1,0 +1,122 @@
+// Polls the members while the tab is visible, and keeps the history for the charts. The window receives the event `cluster`
+// after each poll.
+
+import {call, get, needsLogin, StoreError} from './api.js';
+import {hexId} from './format.js';
+import {count, mean, rates, scrape, sum} from './metrics.js';
+
+/** A failure shows after at most one period plus one timeout. */
+export const PERIOD_MILLIS = 2000;
+const TIMEOUT_MILLIS = 2000;
+
+export const HISTORY_MILLIS = 10 * 60000;
+const HISTORY = 'cairn-history';
+
+/** An older scrape would average the rates over the time in which the tab was hidden. */
+const SCRAPE_AGE_MILLIS_MAX = 15000;
+
+/** The history survives a reload of the tab. */
+let samples = JSON.parse(sessionStorage.getItem(HISTORY) ?? '[]');
+let state = null;
+let timer;
+let polling = false;
+
+/** The client URL at which this browser last reached each member, by ID. */
+const reachedAt = new Map();
+
+/**
+ * The result of the latest poll, or null. It has `own`, the status of the member that serves the console, and `members`. If that
+ * member failed to respond, it has `failure` too, and the rest is from an earlier poll.
+ */
+export function latest() {
+  return state;
+}
+
+/** The load of the cluster, oldest first. */
+export function history() {
+  return samples;
+}
+
+/** Polls at once, and then periodically. */
+export async function refresh() {
+  if (polling) {
+    return;
+  }
+  clearTimeout(timer);
+  const began = performance.now();
+  if (!document.hidden) {
+    polling = true;
+    state = needsLogin() ? null : await poll().catch((failure) => failure.needsLogin ? null : {members: [], ...state, failure});
+    polling = false;
+    dispatchEvent(new Event('cluster'));
+  }
+  timer = setTimeout(refresh, Math.max(PERIOD_MILLIS / 4, began + PERIOD_MILLIS - performance.now()));
+}
+
+async function poll() {
+  const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
+  const [own, list] = await Promise.all([
+    call('maintenance/status', {}, {signal}),
+    call('cluster/member/list', {linearizable: false}, {signal}),
+  ]);
+  const members = await Promise.all(list.members.map((member) => examine(member, own)));
+  members.sort((one, other) => one.name.localeCompare(other.name, 'en', {numeric: true}));
+  const peers = members.find(({self}) => self)?.metrics?.peers;
+  for (const member of members) {
+    member.connected = peers?.get(hexId(member.id));
+    // The browser may have no route to a member that is fine, for example through a port forward.
+    member.down = !member.responds && (!member.connected || reachedAt.has(member.id));
+  }
+  record(members, own);
+  return {own, members};
+}
+
+async function examine({ID: id, name = '', clientURLs: urls = [], isLearner: learner = false}, own) {
+  const self = id === own.header.member_id;
+  // The member that serves the console is reached at this origin, whatever it advertises.
+  const candidates = self ? [''] : reachedAt.has(id) && urls.includes(reachedAt.get(id)) ? [reachedAt.get(id)] : urls;
+  const found = await Promise.any(candidates.map((url) => ask(url, id, self ? own : null))).catch(() => null);
+  if (found) {
+    reachedAt.set(id, found.url);
+  }
+  const before = state?.members.find((member) => member.id === id)?.metrics;
+  return {
+    id, name: name || hexId(id), started: name !== '', urls, learner, self,
+    leader: id === own.leader,
+    responds: found !== null,
+    ...found,
+    load: found?.metrics?.at - before?.at < SCRAPE_AGE_MILLIS_MAX ? rates(before, found.metrics) : null,
+  };
+}
+
+/** Queries one address of a member. A member that refuses the request is running nevertheless. */
+async function ask(url, id, known) {
+  const options = {member: url, signal: AbortSignal.timeout(TIMEOUT_MILLIS)};
+  const [status, metrics, about] = await Promise.allSettled([
+    known ?? call('maintenance/status', {}, options),
+    scrape(options),
+    get('member', {}, options),
+  ]);
+  if (status.reason && !(status.reason instanceof StoreError)) {
+    throw status.reason;
+  }
+  // Through a port forward, an advertised address such as localhost may lead to another member.
+  if (status.value && status.value.header.member_id !== id) {
+    throw new Error(`${url} is another member`);
+  }
+  return {url, status: status.value, metrics: metrics.value, about: about.value};
+}
+
+function record(members, own) {
+  const loads = members.map(({load}) => load).filter(Boolean);
+  const sample = {at: Date.now(), bytes: Number(own.dbSizeInUse ?? 0)};
+  for (const kind of loads.length ? ['reads', 'writes'] : []) {
+    const all = sum(loads.map((load) => load[kind]));
+    sample[kind] = count(all);
+    sample[`${kind}Latency`] = mean(all);
+  }
+  samples = [...samples.filter(({at}) => sample.at - at < HISTORY_MILLIS), sample];
+}
+
+document.addEventListener('visibilitychange', refresh);
+addEventListener('pagehide', () => sessionStorage.setItem(HISTORY, JSON.stringify(samples)));

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.distribution.EmbeddedServer;
+import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.monitoring.TestCluster;
+import io.cairn.spi.plugin.Extension;
+import io.cairn.spi.plugin.ExtensionPlugin;
+import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.plugin.HealthCheck.Problem;
+import io.cairn.spi.plugin.HealthCheck.Severity;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.PutRequest;
+import io.cairn.tls.CertificateAuthority;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The first page of the console names each problem promptly, with its remedy. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ConsoleHealthIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration PROMPTLY = Duration.ofSeconds(5);
+  private static final String HEALTHY = "The cluster is healthy";
+
+  /** Counts the members for which the table shows the latency of writes. */
+  private static final String MEASURED =
+      "return [...document.querySelectorAll('td[data-heading=\"Writes/s\"]')]"
+          + ".filter((cell) => cell.textContent.includes('p99')).length";
+
+  private Browser browser;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws Exception {
+    browser =
+        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    browser.close();
+  }
+
+  @Test
+  void membersAreLostOneAfterAnother(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory)) {
+      EmbeddedServer first = cluster.members().getFirst();
+      browser.open(first.clientUrl() + "/console/");
+      browser.awaitText("All 3 members are running");
+      Eventually.holds(
+          "the writes of all members are shown",
+          TIMEOUT,
+          () -> {
+            cluster.members().forEach(ConsoleHealthIT::put);
+            return browser.run(MEASURED).getAsInt() == 3;
+          });
+      assertThat(
+              browser
+                  .run("return document.querySelector('path.series1').getAttribute('d')")
+                  .getAsString())
+          .as("the chart of writes")
+          .startsWith("M");
+
+      cluster.members().get(2).close();
+      assertNamed("m2 is down", "one more failure will stop it", "etcdctl member remove");
+      assertThat(browser.text()).contains("2 of 3 up", "Down");
+
+      cluster.members().get(1).close();
+      assertNamed("The majority is lost", "m1 and m2 are down", "--force-new-cluster");
+
+      browser.open(first.clientUrl() + "/console/#keys/load");
+      browser.awaitText("its value");
+      assertThat(browser.text()).contains("may be out of date", "1 problem");
+
+      browser.click("a", "Cluster");
+      first.close();
+      assertNamed("m0, which serves this console, cannot be queried", "the same console");
+    }
+  }
+
+  /**
+   * This happens through a port forward, or when {@code --cors} does not list the other members.
+   */
+  @Test
+  void memberThatOnlyTheBrowserCannotReachIsNotDown(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, "--cors=http://elsewhere.invalid")) {
+      browser.open(cluster.members().getFirst().clientUrl() + "/console/");
+
+      browser.awaitText(HEALTHY);
+
+      assertThat(browser.text()).contains("3 of 3 up", "not reachable from this browser");
+    }
+  }
+
+  @Test
+  void fullQuotaIsNamedAndItsRemedyWorks(@TempDir Path directory) throws Exception {
+    try (HttpServer server = HttpServer.start(directory, "--quota-backend-bytes=1048576")) {
+      browser.open(server.console(""));
+      browser.awaitText(HEALTHY);
+
+      Eventually.holds(
+          "the quota is full",
+          TIMEOUT,
+          () -> server.put("/kv/large", "x".repeat(100_000)).body().contains("space exceeded"));
+      assertNamed(
+          "The storage quota is full on default", "--quota-backend-bytes", "etcdctl compact");
+
+      String revision = health().replaceAll("(?s).*etcdctl compact (\\d+).*", "$1");
+      server.post("/v3/kv/compaction", "{\"revision\":%s,\"physical\":true}".formatted(revision));
+      server.post("/v3/maintenance/defragment", "{}");
+      browser.click("button", "Clear the alarm");
+      browser.click("button", "Clear");
+      browser.awaitText(HEALTHY);
+      assertThat(server.put("/kv/after", "x").statusCode()).isEqualTo(204);
+    }
+  }
+
+  @Test
+  void certificateThatIsAboutToExpireIsNamed(@TempDir Path directory) throws Exception {
+    Path certificate = directory.resolve("peer.crt");
+    Path key = directory.resolve("peer.key");
+    CertificateAuthority.create("test", 30)
+        .issue("peer", List.of("127.0.0.1"), CertificateAuthority.Purpose.MEMBER, 4)
+        .write(certificate, key);
+    try (HttpServer server =
+        HttpServer.start(
+            directory,
+            "--listen-peer-urls=https://127.0.0.1:0",
+            "--peer-cert-file=" + certificate,
+            "--peer-key-file=" + key)) {
+      browser.open(server.console(""));
+
+      assertNamed("A certificate of default expires in 3 days", "--peer-cert-file");
+    }
+  }
+
+  @Test
+  void problemOfAPluginIsNamedAndOnlyAFailureEndsReadiness(@TempDir Path directory)
+      throws Exception {
+    Volume volume = new Volume();
+    try (HttpServer server = HttpServer.start(new StandardDistribution().with(volume), directory)) {
+      browser.open(server.console(""));
+      browser.awaitText("volume: ok");
+      assertThat(browser.text()).contains(HEALTHY, "watches the volume", "memory", "raft");
+
+      volume.problems = List.of(new Problem(Severity.WARNING, "It is almost full.", "Enlarge it."));
+      assertNamed("volume on default: It is almost full.", "Enlarge it.");
+      assertThat(server.get("/readyz?verbose").body()).contains("[+]volume ok");
+
+      volume.problems = List.of(new Problem(Severity.FAILURE, "It is gone.", "Mount it."));
+      assertNamed("volume on default: It is gone.", "Mount it.");
+      assertThat(server.get("/readyz").body()).contains("[-]volume failed: It is gone. Mount it.");
+      assertThat(server.get("/readyz/volume").statusCode()).isEqualTo(503);
+      assertThat(server.get("/readyz?exclude=volume").statusCode()).isEqualTo(200);
+      assertThat(server.get("/livez").statusCode()).isEqualTo(200);
+    }
+  }
+
+  /** A plugin that reports the problems that the test sets. */
+  private static final class Volume implements ExtensionPlugin, Extension, HealthCheck {
+    private volatile List<Problem> problems = List.of();
+
+    @Override
+    public PluginDescriptor descriptor() {
+      return PluginDescriptor.of(
+          "volume",
+          PluginDescriptor.Kind.EXTENSION,
+          PluginDescriptor.SPI_VERSION,
+          "watches the volume");
+    }
+
+    @Override
+    public Optional<Extension> create(PluginContext context) {
+      return Optional.of(this);
+    }
+
+    @Override
+    public List<Problem> problems() {
+      return problems;
+    }
+  }
+
+  private void assertNamed(String problem, String... remedy) throws Exception {
+    long began = System.nanoTime();
+    String shown =
+        Eventually.find(
+            problem, TIMEOUT, () -> Optional.of(health()).filter(text -> text.contains(problem)));
+
+    assertThat(Duration.ofNanos(System.nanoTime() - began)).as(problem).isLessThan(PROMPTLY);
+    assertThat(shown).contains(remedy).doesNotContain(HEALTHY);
+  }
+
+  private String health() throws Exception {
+    return browser.run("return document.querySelector('.health')?.innerText ?? ''").getAsString();
+  }
+
+  private static void put(EmbeddedServer member) {
+    var put = PutRequest.of(Bytes.utf8("load"), Bytes.utf8("its value"));
+    member.store().kv().put(Caller.LOCAL, put).toCompletableFuture().join();
+  }
+}
