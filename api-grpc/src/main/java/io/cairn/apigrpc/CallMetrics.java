@@ -96,27 +96,19 @@ final class CallMetrics implements MetricSource {
     clients.collect(sink);
     watches.collect(sink);
     sink.counter(
-            "etcd_network_client_grpc_received_bytes_total",
-            "The total number of bytes received from grpc clients.")
+            "etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC clients.")
         .add(traffic.received().sum());
-    sink.counter(
-            "etcd_network_client_grpc_sent_bytes_total",
-            "The total number of bytes sent to grpc clients.")
+    sink.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC clients.")
         .add(traffic.sent().sum());
     MetricSink.Values started =
-        sink.counter("grpc_server_started_total", "Total number of RPCs started on the server.");
+        sink.counter("grpc_server_started_total", "Calls started, by method.");
     MetricSink.Values handled =
-        sink.counter(
-            "grpc_server_handled_total",
-            "Total number of RPCs completed on the server, regardless of success or failure.");
+        sink.counter("grpc_server_handled_total", "Calls completed, by method and status code.");
     MetricSink.Values received =
         sink.counter(
-            "grpc_server_msg_received_total",
-            "Total number of RPC stream messages received on the server.");
+            "grpc_server_msg_received_total", "Messages received from clients, by method.");
     MetricSink.Values sent =
-        sink.counter(
-            "grpc_server_msg_sent_total",
-            "Total number of gRPC stream messages sent by the server.");
+        sink.counter("grpc_server_msg_sent_total", "Messages sent to clients, by method.");
     for (MethodMetrics method : methods.values()) {
       String[] labels = labels(method);
       started.add(method.started.sum(), labels);
@@ -129,7 +121,7 @@ final class CallMetrics implements MetricSource {
     MetricSink.Values failures =
         sink.counter(
             "etcd_network_server_stream_failures_total",
-            "The total number of stream failures from the local server.");
+            "Watch and keep-alive streams that failed.");
     STREAMS.forEach((name, api) -> {
       MethodMetrics stream = methods.get(name);
       if (stream != null) {
@@ -139,9 +131,7 @@ final class CallMetrics implements MetricSource {
     if (withDurations) {
       MetricSink.Distributions durations =
           sink.histogram(
-              "grpc_server_handling_seconds",
-              "Histogram of response latency (seconds) of gRPC that had been application-level"
-                  + " handled by the server.");
+              "grpc_server_handling_seconds", "Time from the start of a call to its completion.");
       for (MethodMetrics method : methods.values()) {
         if (method.durations != null) {
           durations.add(method.durations, labels(method));

@@ -67,7 +67,7 @@ final class ClientVersions {
     MetricSink.Values requests =
         sink.counter(
             "etcd_server_client_requests_total",
-            "The total number of client requests per client version.");
+            "Requests, by the API version that the client reports.");
     for (Version version : versions) {
       addTo(requests, version);
     }

@@ -37,19 +37,19 @@ public record GrpcSettings(
   public GrpcSettings {
     if (eventLoops < 1) {
       throw new IllegalArgumentException(
-          "wanted at least one event loop, not '" + eventLoops + "'");
+          "expected at least one event loop, not '" + eventLoops + "'");
     }
     if (responseBytesMax < 1) {
       throw new IllegalArgumentException(
-          "wanted at least one byte for answers, not '" + responseBytesMax + "'");
+          "expected at least one byte for responses, not '" + responseBytesMax + "'");
     }
     if (requestBytesMax < 1) {
       throw new IllegalArgumentException(
-          "wanted at least one byte for requests, not '" + requestBytesMax + "'");
+          "expected at least one byte for requests, not '" + requestBytesMax + "'");
     }
     if (stalledMillis < 1) {
       throw new IllegalArgumentException(
-          "wanted at least a millisecond for clients that stall, not '" + stalledMillis + "'");
+          "expected at least a millisecond for stalled clients, not '" + stalledMillis + "'");
     }
   }
 }

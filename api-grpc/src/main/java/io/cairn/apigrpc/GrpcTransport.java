@@ -146,7 +146,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
   public List<InetSocketAddress> listen(List<ListenAddress> addresses, TransportOptions options)
       throws IOException {
     if (running != null) {
-      throw new IllegalStateException("the transport has been started already");
+      throw new IllegalStateException("the transport is already started");
     }
     Map<ListenAddress, HttpFrontend> httpAddresses =
         frontend == null ? Map.of() : frontend.addresses();
@@ -198,7 +198,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
   public void serve(StoreService store) {
     Running started = running;
     if (started == null) {
-      throw new IllegalStateException("the transport does not listen");
+      throw new IllegalStateException("the transport is not listening");
     }
     List<ServerServiceDefinition> services = EtcdServices.of(store, started.environment);
     started.startup.complete(new GatewayServices(store, services, started.environment));

@@ -136,7 +136,7 @@ final class HealthCalls {
 
     @Override
     void takeDelivery() {
-      throw new IllegalStateException("a health call waits for nothing");
+      throw new IllegalStateException("a health call has no pending request");
     }
 
     @Override

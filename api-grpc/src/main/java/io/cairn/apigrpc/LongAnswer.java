@@ -177,7 +177,7 @@ final class LongAnswer {
     Reply fields = Replies.rangeFields(kvs);
     if (fields.size() > left || kvs.isEmpty()) {
       throw new IllegalStateException(
-          "a part has %d bytes where %d are left".formatted(fields.size(), left));
+          "a part has %d bytes, but only %d are left".formatted(fields.size(), left));
     }
     ByteBuf bytes =
         stream

@@ -57,7 +57,8 @@ final class LoopQueue implements Runnable, Executor {
   static LoopQueue current() {
     LoopQueue queue = CURRENT.get();
     if (queue == null) {
-      throw new IllegalStateException("calls start on an event loop of this transport");
+      throw new IllegalStateException(
+          "a call was started outside the event loops of this transport");
     }
     return queue;
   }

@@ -90,27 +90,22 @@ final class WatchMetrics {
 
   /** Reports the values. */
   void collect(MetricSink sink) {
-    sink.counter("etcd_debugging_mvcc_events_total", "Total number of events sent by this member.")
-        .add(events.sum());
+    sink.counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.").add(events.sum());
     sink.histogram(
             "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
-            "The total duration in seconds of running through the send loop watch stream response"
-                + " all events.")
+            "Time taken to send each watch response with events.")
         .add(responses);
     sink.histogram(
             "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
-            "The average duration in seconds of running through the send loop watch stream"
-                + " response, per event.")
+            "Time taken to send a watch response, divided by its events.")
         .add(singleEvents);
     sink.histogram(
             "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
-            "The total duration in seconds of running through the send loop control stream"
-                + " response.")
+            "Time taken to send each response that creates or cancels a watcher.")
         .add(controls);
     sink.histogram(
             "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
-            "The total duration in seconds of running through the progress loop control stream"
-                + " response.")
+            "Time taken to send each progress notification.")
         .add(progress);
   }
 }

@@ -47,15 +47,16 @@ final class HealthMetrics implements MetricSource {
 
   @Override
   public void collect(MetricSink sink) {
-    sink.counter("etcd_server_health_success", "The total number of successful health checks")
+    sink.counter("etcd_server_health_success", "Requests to /health that succeeded.")
         .add(healthy.sum());
-    sink.counter("etcd_server_health_failures", "The total number of failed health checks")
+    sink.counter("etcd_server_health_failures", "Requests to /health that failed.")
         .add(unhealthy.sum());
     MetricSink.Values latest =
-        sink.gauge("etcd_server_healthcheck", "The result of each kind of healthcheck.");
+        sink.gauge(
+            "etcd_server_healthcheck",
+            "The last result of each health check: 1 for success, otherwise 0.");
     MetricSink.Values all =
-        sink.counter(
-            "etcd_server_healthchecks_total", "The total number of each kind of healthcheck.");
+        sink.counter("etcd_server_healthchecks_total", "Health checks run, by name and result.");
     for (Check check : checks.values()) {
       latest.add(check.passes ? 1 : 0, "type", check.type, "name", check.name);
       all.add(check.passed.sum(), "type", check.type, "name", check.name, "status", "success");

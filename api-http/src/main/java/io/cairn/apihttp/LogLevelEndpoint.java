@@ -92,7 +92,7 @@ final class LogLevelEndpoint {
     }
     if (wanted == null) {
       throw new ApiError.Failure(
-          ApiError.malformed("Invalid json body; wanted {\"Level\":\"DEBUG\"}"));
+          ApiError.malformed("Invalid json body; expected {\"Level\":\"DEBUG\"}"));
     }
     return switch (wanted.toUpperCase(Locale.ROOT)) {
       case "DEBUG", "TRACE" -> Level.DEBUG;
@@ -103,7 +103,7 @@ final class LogLevelEndpoint {
       default ->
           throw new ApiError.Failure(
               ApiError.malformed(
-                  "Invalid log level \"" + wanted + "\"; there are DEBUG, INFO, WARN, ERROR"));
+                  "Invalid log level \"" + wanted + "\"; the levels are DEBUG, INFO, WARN, ERROR"));
     };
   }
 }

@@ -62,12 +62,9 @@ final class MetricsEndpoint implements MetricSource {
 
   @Override
   public void collect(MetricSink sink) {
-    sink.counter(
-            "promhttp_metric_handler_requests_total",
-            "Total number of scrapes by HTTP status code.")
+    sink.counter("promhttp_metric_handler_requests_total", "Scrapes, by HTTP status code.")
         .add(answered.sum(), "code", "200");
-    sink.gauge(
-            "promhttp_metric_handler_requests_in_flight", "Current number of scrapes being served.")
+    sink.gauge("promhttp_metric_handler_requests_in_flight", "Scrapes in flight.")
         .add(SCRAPES_MAX - scrapes.availablePermits());
   }
 
@@ -104,13 +101,13 @@ final class MetricsEndpoint implements MetricSource {
         text,
         (source, failure) ->
             log.warn(
-                "a part of the server could not be measured",
+                "cannot collect the metrics of a part of the server",
                 field("part", source.getClass().getName()),
                 field("error", failure.toString())));
     // The kernel publishes this metric only after recovery, but the alert for a missing leader
     // needs it earlier.
     if (isStarting && !text.has(HAS_LEADER)) {
-      text.gauge(HAS_LEADER, "Whether or not a leader exists. 1 is existence, 0 is not.").add(0);
+      text.gauge(HAS_LEADER, "1 if this member knows a leader, otherwise 0.").add(0);
     }
     return text.toString();
   }

@@ -231,7 +231,7 @@ final class LmdbEngineTest {
 
         assertThatThrownBy(engine::view)
             .isInstanceOf(StorageException.Failed.class)
-            .hasMessageContaining("1024 views");
+            .hasMessageContaining("1024 open views");
         views.forEach(StorageView::close);
       }
     }

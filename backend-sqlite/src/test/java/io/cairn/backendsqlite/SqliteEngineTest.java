@@ -252,7 +252,7 @@ final class SqliteEngineTest {
 
         assertThatThrownBy(engine::view)
             .isInstanceOf(StorageException.Failed.class)
-            .hasMessageContaining("256 views");
+            .hasMessageContaining("256 open views");
         views.forEach(StorageView::close);
       }
     }

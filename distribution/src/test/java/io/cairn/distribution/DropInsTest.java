@@ -101,7 +101,7 @@ final class DropInsTest {
   void anotherVersionOfTheInterfaceIsRefused() throws Exception {
     plugin("clay", "7", "");
 
-    assertRefused("is made for version 7 of the plugin interface, but this server has version 1");
+    assertRefused("was built for version 7 of the plugin interface, but this server has version 1");
   }
 
   @Test

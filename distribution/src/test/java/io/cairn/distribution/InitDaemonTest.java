@@ -91,7 +91,7 @@ final class InitDaemonTest {
     InitDaemon.tellReady(path.toString(), log);
 
     assertThat(written.toString(UTF_8))
-        .contains("failed to notify systemd for readiness", "its queue is full")
+        .contains("failed to notify systemd for readiness", "the socket's queue is full")
         .doesNotContain("successfully");
   }
 

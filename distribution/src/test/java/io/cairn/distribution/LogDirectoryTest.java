@@ -61,7 +61,7 @@ final class LogDirectoryTest {
 
     assertThatThrownBy(() -> prepare(Optional.empty()))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("'" + target + "', is missing; is its disk mounted?");
+        .hasMessageContaining("'" + target + "' is missing; is its disk mounted?");
   }
 
   @Test
@@ -70,7 +70,7 @@ final class LogDirectoryTest {
 
     assertThatThrownBy(() -> prepare(Optional.of(target)))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("the member's log lies in '" + link + "'");
+        .hasMessageContaining("the member's log is in '" + link + "'");
     assertThat(target).doesNotExist();
   }
 

@@ -45,7 +45,7 @@ final class RestoredFoundingTest {
         new Origin("m1", BOTH, "token", TWO),
         "--initial-cluster has m1=" + ONE + " but missing from --initial-advertise-peer-urls");
     refuses(new Origin("m1", "m1=" + ONE + ",m2=" + ONE, "token", ONE), "has duplicate url");
-    refuses(new Origin("m1", "m1=127.0.0.1", "token", ONE), "a URL begins with http://");
+    refuses(new Origin("m1", "m1=127.0.0.1", "token", ONE), "a URL must begin with http://");
   }
 
   @Test

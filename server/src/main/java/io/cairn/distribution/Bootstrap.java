@@ -131,7 +131,7 @@ final class Bootstrap {
     Map<String, Long> ids = founders();
     Long self = ids.get(name);
     if (self == null) {
-      throw new IllegalStateException("this member is among the founders");
+      throw new IllegalStateException("expected this member among the initial members");
     }
     long clusterId = MemberIds.ofCluster(List.copyOf(ids.values()));
     refuseIfBootstrapped(clusterId, self);
@@ -244,7 +244,7 @@ final class Bootstrap {
       self = configured.getValue().equals(own) ? member : self;
     }
     if (self == null) {
-      throw new IllegalStateException("this member's URLs are among those matched");
+      throw new IllegalStateException("expected this member's URLs among the matched ones");
     }
     String id = MemberIds.text(self.id());
     if (!self.name().isEmpty()) {
@@ -335,9 +335,9 @@ final class Bootstrap {
     try {
       return asked.answer().get(2 * seconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      return new Answer(null, "no answer in time");
+      return new Answer(null, "the request timed out");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("failures have become answers", e);
+      throw new IllegalStateException("a failed request was not converted to a result", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StartException("the start was interrupted", e);

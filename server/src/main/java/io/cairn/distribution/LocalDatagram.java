@@ -28,7 +28,7 @@ final class LocalDatagram {
    */
   static void send(String address, byte[] message) throws IOException {
     if (!address.startsWith("/") && !address.startsWith("@")) {
-      throw new IOException("'" + address + "' is neither a path nor a name behind '@'");
+      throw new IOException("'" + address + "' is neither a path nor a name that begins with '@'");
     }
     if (!Epoll.isAvailable()) {
       throw new IOException("Netty's library for this platform is missing");
@@ -43,7 +43,7 @@ final class LocalDatagram {
       // Netty's sockets do not block: 0 means that the receiver's queue is full.
       for (int attempt = 1; socket.sendToDomainSocket(buffer, 0, message.length, name) == 0; ) {
         if (attempt++ == ATTEMPTS_MAX) {
-          throw new IOException("the socket takes no datagrams; its queue is full");
+          throw new IOException("the socket's queue is full");
         }
         LockSupport.parkNanos(PAUSE_NANOS);
       }

@@ -34,7 +34,7 @@ final class LogDirectory {
   void prepare(Optional<Path> wanted) throws IOException, StartException {
     if (Files.isSymbolicLink(link) && !Files.isDirectory(link)) {
       throw new StartException(
-          "the directory of the log, '%s', is missing; is its disk mounted?"
+          "the log directory '%s' is missing; is its disk mounted?"
               .formatted(Files.readSymbolicLink(link)));
     }
     if (wanted.isEmpty()) {
@@ -47,8 +47,8 @@ final class LogDirectory {
     if (Files.isDirectory(link)) {
       if (!Files.isDirectory(target) || !Files.isSameFile(link, target)) {
         throw new StartException(
-            ("the member's log lies in '%s', not in --wal-dir=%s; leave the option out, or move the"
-                    + " files there and make '%s' a symbolic link to it")
+            ("the member's log is in '%s', not in --wal-dir=%s; omit the option, or "
+                    + "move the files there and make '%s' a symbolic link to it")
                 .formatted(link.toRealPath(), wanted.get(), link));
       }
       return;
@@ -74,7 +74,8 @@ final class LogDirectory {
       found = "'%s' has no log files; is its disk mounted?".formatted(Files.readSymbolicLink(link));
     } else if (wanted.isPresent() && !isLink(wanted.get())) {
       found =
-          "'%s' has no log files; if they are in --wal-dir=%s, make it a symbolic link to there."
+          ("'%s' has no log files; if they are in --wal-dir=%s, make it a symbolic link to "
+                  + "that directory.")
               .formatted(link, wanted.get());
     } else {
       found = "'%s' has no log files.".formatted(link);

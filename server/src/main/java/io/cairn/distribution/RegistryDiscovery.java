@@ -235,7 +235,7 @@ final class RegistryDiscovery implements AutoCloseable {
     } catch (TimeoutException e) {
       return;
     } catch (ExecutionException e) {
-      throw new StartException("the start was ended", e);
+      throw new StartException("the start was cancelled", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

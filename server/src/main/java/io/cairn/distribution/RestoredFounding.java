@@ -56,7 +56,8 @@ final class RestoredFounding implements ClusterFounding {
       // The other members have not started yet and cannot be asked.
       Bootstrap.Inquiry noMembers =
           (url, nanos) ->
-              CompletableFuture.failedFuture(new IOException("a restored member asks no others"));
+              CompletableFuture.failedFuture(
+                  new IOException("a restored member does not contact its peers"));
       long self =
           new Bootstrap(origin.name(), parsed, noMembers, PeerUrlMatch.Resolver.SYSTEM)
               .decide()

@@ -40,11 +40,10 @@ public final class StartException extends Exception {
     String why = String.valueOf(first.getMessage());
     String reason =
         why.endsWith("Address already in use")
-            ? "address already in use; is another server, perhaps an earlier process of this one,"
-                + " running with the address that "
+            ? "address already in use; stop the other process that uses it, or change "
                 + option
-                + " names?"
-            : why + "; look at " + option;
+                + ""
+            : why + "; check " + option;
     return new StartException(failure.getMessage() + ": bind: " + reason, failure);
   }
 

@@ -183,7 +183,7 @@ public final class AuthMessages {
             case WRITE -> Permission.Type.WRITE_VALUE;
             case READWRITE -> Permission.Type.READWRITE_VALUE;
             case UNKNOWN ->
-                throw new IllegalArgumentException("a permission of unknown kind is never stored");
+                throw new IllegalArgumentException("a stored permission has an unknown type");
           });
       out.message(0x12, end);
     }

@@ -188,8 +188,7 @@ public final class MaintenanceMessages {
       case NONE -> AlarmType.NONE;
       case NOSPACE -> AlarmType.NOSPACE;
       case CORRUPT -> AlarmType.CORRUPT;
-      case UNKNOWN ->
-          throw new IllegalArgumentException("an alarm of unknown kind is never raised");
+      case UNKNOWN -> throw new IllegalArgumentException("an active alarm has an unknown type");
     };
   }
 

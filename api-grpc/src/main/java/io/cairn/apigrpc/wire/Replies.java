@@ -45,7 +45,7 @@ public final class Replies {
     return switch (answer) {
       case RangeResult gathered -> range(gathered);
       case LongRangeResult _ ->
-          throw new IllegalArgumentException("this answer is written in parts");
+          throw new IllegalArgumentException("this response must be written in parts");
     };
   }
 

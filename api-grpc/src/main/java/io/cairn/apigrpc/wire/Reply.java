@@ -141,7 +141,7 @@ public final class Reply {
     }
     @Nullable Bytes[] all = slices;
     if (all == null) {
-      throw new AssertionError("room was made above");
+      throw new AssertionError("the buffer is too small for the computed size");
     }
     all[sliceCount] = slice;
     follows[sliceCount] = own.length - head;

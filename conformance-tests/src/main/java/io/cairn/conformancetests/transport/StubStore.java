@@ -137,7 +137,7 @@ final class StubStore implements StoreService {
   }
 
   private static <T> CompletionStage<T> notExpected(Object request) {
-    return CompletableFuture.failedFuture(new AssertionError("no test asks for " + request));
+    return CompletableFuture.failedFuture(new AssertionError("unexpected request: " + request));
   }
 
   @Override
@@ -175,7 +175,7 @@ final class StubStore implements StoreService {
             facet.getClassLoader(),
             new Class<?>[] {facet},
             (proxy, method, arguments) -> {
-              throw new AssertionError("no test asks for " + method.getName());
+              throw new AssertionError("unexpected call of " + method.getName());
             }));
   }
 

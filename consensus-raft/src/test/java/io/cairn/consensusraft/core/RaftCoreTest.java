@@ -87,7 +87,7 @@ final class RaftCoreTest {
     assertThatThrownBy(
             () -> core.step(List.of(new Input.Receive(new Message.Heartbeat(header, 5, 0)))))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("lost here");
+        .hasMessageContaining("has lost entries");
   }
 
   @Test

@@ -219,7 +219,7 @@ final class ConfigFileTest {
                 "tls-min-version", "TLS1.3"));
     assertThat(notices)
         .allMatch(Notice::warning)
-        .extracting(Notice::value, notice -> notice.message().contains("is taken for"))
+        .extracting(Notice::value, notice -> notice.message().contains("is treated as"))
         .containsExactly(
             tuple("peer-ca-file", false),
             tuple("client-transport-security.debug", false),

@@ -27,7 +27,10 @@ final class ConfigurationMistakesTest {
               2,
               "invalid value \"not-yet\" for flag -v2-deprecation: must be one of write-only,"
                   + " write-only-skip-check, write-only-drop-data, gone"),
-          new Mistake("--name=", 1, "--name must not be empty; other members know this one by it"),
+          new Mistake(
+              "--name=",
+              1,
+              "--name must not be empty; other members identify this member by its name"),
           new Mistake(
               "--advertise-client-urls=http://:2379",
               1,
@@ -38,7 +41,7 @@ final class ConfigurationMistakesTest {
               "--advertise-client-urls=http://::1:2379",
               2,
               "invalid value \"http://::1:2379\" for flag -advertise-client-urls: an IPv6 address"
-                  + " stands in brackets, as in http://[::1]:2379: http://::1:2379"),
+                  + " must be in brackets, as in http://[::1]:2379: http://::1:2379"),
           new Mistake(
               "--initial-advertise-peer-urls=http://:2380",
               1,
@@ -47,7 +50,7 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--listen-peer-urls=127.0.0.1:2380",
               2,
-              "invalid value \"127.0.0.1:2380\" for flag -listen-peer-urls: a URL begins with"
+              "invalid value \"127.0.0.1:2380\" for flag -listen-peer-urls: a URL must begin with"
                   + " http://, https://, unix:// or unixs://: \"127.0.0.1:2380\""),
           new Mistake(
               "--auto-compaction-mode=revision --auto-compaction-retention=1k",
@@ -88,8 +91,8 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--listen-client-urls=http://example.com:1 --advertise-client-urls=http://x:1",
               1,
-              "--listen-client-urls: expected IP in URL for binding (http://example.com:1); 0.0.0.0"
-                  + " stands for all addresses of the machine"),
+              "--listen-client-urls: expected IP in URL for binding (http://example.com:1); use"
+                  + " 0.0.0.0 for all addresses of the machine"),
           new Mistake(
               "--listen-client-urls=http://127.0.0.1 --advertise-client-urls=http://x:1",
               2,
@@ -174,14 +177,14 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--listen-peer-urls=http://example.com:1",
               1,
-              "--listen-peer-urls: expected IP in URL for binding (http://example.com:1); 0.0.0.0"
-                  + " stands for all addresses of the machine"),
+              "--listen-peer-urls: expected IP in URL for binding (http://example.com:1); use"
+                  + " 0.0.0.0 for all addresses of the machine"),
           new Mistake("--auto-compaction-mode=never", 1, "unknown auto-compaction-mode \"never\""),
           new Mistake("--feature-gates=NoSuch=true", 1, "unrecognized feature gate: NoSuch"),
           new Mistake(
               "--memory-budget=12",
               1,
-              "--memory-budget must be a number with M or G behind it, such as 512M, not \"12\""),
+              "--memory-budget must be a number followed by M or G, such as 512M, not \"12\""),
           new Mistake(
               "--log-level=loud",
               1,

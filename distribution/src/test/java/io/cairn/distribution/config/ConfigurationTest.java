@@ -322,14 +322,13 @@ final class ConfigurationTest {
         .containsExactly(
             new Configuration.Notice(
                 true,
-                "options without effect: the log is cut by its size, and what is cut off is removed"
+                "options without effect: the log is truncated by size, and old segments are removed"
                     + " at once",
                 "options",
                 "--max-snapshots=2"),
             new Configuration.Notice(
                 true,
-                "options without effect: the profiles are those of Go; use jcmd with the id of the"
-                    + " process",
+                "options without effect: pprof is specific to Go; use jcmd with the process ID",
                 "options",
                 "--enable-pprof=true"));
   }

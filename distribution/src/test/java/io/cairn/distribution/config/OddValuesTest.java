@@ -142,6 +142,6 @@ final class OddValuesTest {
                 "memory-budget",
                 "100M"));
     assertThatThrownBy(() -> resolve("--memory-budget=-1G"))
-        .hasMessageContaining("must be a number with M or G behind it");
+        .hasMessageContaining("must be a number followed by M or G");
   }
 }

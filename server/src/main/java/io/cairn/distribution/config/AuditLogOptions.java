@@ -29,11 +29,15 @@ final class AuditLogOptions {
 
   static OptionSection section() {
     return new OptionSection("Audit log")
-        .add(FILE, TEXT, "", "File for a line about each administrative call and login.")
+        .add(FILE, TEXT, "", "File that records each administrative call and login.")
         .add(WRITES, WORDS, "", "Prefixes of keys whose writes are recorded; '*' for all.")
         .add(READS, WORDS, "", "Prefixes of keys whose reads are recorded; '*' for all.")
-        .add("audit-log-max-size", UNSIGNED, "100", "Megabytes before a new file begins.")
-        .add("audit-log-max-files", UNSIGNED, "10", "Former files to keep; 0 for all.");
+        .add(
+            "audit-log-max-size",
+            UNSIGNED,
+            "100",
+            "Size in megabytes at which the file is rotated.")
+        .add("audit-log-max-files", UNSIGNED, "10", "Number of rotated files to keep; 0 for all.");
   }
 
   /** Returns the typed options; empty if the audit log is disabled. */

@@ -36,9 +36,10 @@ final class CompactionOptions {
         long revisions = retention(1);
         if (revisions > 0 && !isNumber()) {
           values.warn(
-              "--auto-compaction-mode=revision takes a duration for its number of nanoseconds, and"
-                  + " keeps %d revisions; give a number, or use the mode 'periodic'"
-                      .formatted(revisions),
+              ("--auto-compaction-mode=revision reads a duration as its number of "
+                      + "nanoseconds, and keeps %d revisions; specify a number, or use the mode "
+                      + "'periodic'")
+                  .formatted(revisions),
               RETENTION,
               values.text(RETENTION));
         }

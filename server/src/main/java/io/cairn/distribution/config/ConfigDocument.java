@@ -68,7 +68,7 @@ final class ConfigDocument {
           new StandardConstructor(SETTINGS).constructSingleDocument(Optional.of(first));
       return content == null ? Map.of() : content;
     } catch (NoSuchFileException e) {
-      throw ConfigException.invalid("there is no configuration file '" + path + "'");
+      throw ConfigException.invalid("the configuration file '" + path + "' does not exist");
     } catch (IOException e) {
       throw ConfigException.invalid(
           "cannot read the configuration file '" + path + "': " + FileFailure.describe(e));

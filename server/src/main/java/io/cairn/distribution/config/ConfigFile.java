@@ -110,7 +110,7 @@ final class ConfigFile {
       return entries;
     }
     throw ConfigException.invalid(
-        "the configuration file '" + path + "' does not hold names and values");
+        "the configuration file '" + path + "' is not a mapping of names to values");
   }
 
   /** The value of a key, for use before all options are known; null if it is not given. */
@@ -205,7 +205,7 @@ final class ConfigFile {
       notices.add(
           new Notice(
               true,
-              "key in the configuration file is taken for --" + name + "; etcd ignores it",
+              "key in the configuration file is treated as --" + name + "; etcd ignores it",
               "key",
               synonym.key()));
     } else {
@@ -236,7 +236,7 @@ final class ConfigFile {
             .toList();
     String near = NearestName.of(key, known);
     if (near != null && (SECURITY.containsKey(near) || SecurityOptions.contains(near))) {
-      throw wrong("there is no key '" + key + "'" + meant(key, known));
+      throw wrong("unknown key '" + key + "'" + meant(key, known));
     }
     ignored(key, UNKNOWN + meant(key, known));
   }

@@ -129,7 +129,8 @@ final class ConfigResolver {
   private String name() {
     String name = values.text("name");
     if (name.isEmpty()) {
-      throw ConfigException.invalid("--name must not be empty; other members know this one by it");
+      throw ConfigException.invalid(
+          "--name must not be empty; other members identify this member by its name");
     }
     return name;
   }
@@ -209,7 +210,7 @@ final class ConfigResolver {
   private boolean measuresExtensively() {
     String extent = values.text("metrics");
     if (!List.of("basic", "extensive", "").contains(extent)) {
-      values.warn("unknown extent of metrics, taken for 'basic'", "metrics", extent);
+      values.warn("unknown --metrics value; using 'basic'", "metrics", extent);
     }
     return extent.equals("extensive");
   }
@@ -360,11 +361,7 @@ final class ConfigResolver {
       // Falls through to the error below.
     }
     throw ConfigException.invalid(
-        "--"
-            + option
-            + " must be a number with M or G behind it, such as 512M, not \""
-            + text
-            + "\"");
+        "--" + option + " must be a number followed by M or G, such as 512M, not \"" + text + "\"");
   }
 
   private long atLeast(long least, long bytes) {

@@ -42,14 +42,18 @@ final class DiscoveryOptions {
 
   static void addTo(OptionSection section) {
     section
-        .add("discovery-token", TEXT, "", "Token under which the members find each other.")
-        .add("discovery-endpoints", WORDS, "", "Endpoints of the cluster that knows it.")
+        .add(
+            "discovery-token",
+            TEXT,
+            "",
+            "Token that identifies the new cluster in the discovery service.")
+        .add("discovery-endpoints", WORDS, "", "Endpoints of the discovery service.")
         .add("discovery-srv", TEXT, "", "DNS domain whose SRV records name the members.")
-        .add("discovery-srv-name", TEXT, "", "Suffix of the SRV records' service.")
+        .add("discovery-srv-name", TEXT, "", "Suffix of the service name in the SRV records.")
         .add("discovery-dial-timeout", DURATION, "2s", "Dial timeout.")
         .add("discovery-request-timeout", DURATION, "5s", "Request timeout.")
         .add("discovery-keepalive-time", DURATION, "2s", "Time between pings.")
-        .add("discovery-keepalive-timeout", DURATION, "6s", "Wait for a ping's answer.")
+        .add("discovery-keepalive-timeout", DURATION, "6s", "Timeout of a ping.")
         .add("discovery-insecure-transport", BOOL, "true", "Connect without TLS.")
         .add(
             "discovery-insecure-skip-tls-verify",
@@ -58,10 +62,10 @@ final class DiscoveryOptions {
             "Accept any certificate of the discovery service.")
         .add("discovery-cert", TEXT, "", "Client certificate.")
         .add("discovery-key", TEXT, "", "Key of the client certificate.")
-        .add("discovery-cacert", TEXT, "", "Certificate authorities.")
+        .add("discovery-cacert", TEXT, "", "Trusted CAs.")
         .add("discovery-user", TEXT, "", "User, or user:password.")
         .add("discovery-password", TEXT, "", "Password of the user.")
-        .add("discovery-fallback", TEXT, "exit", "What follows a failure: 'exit'.");
+        .add("discovery-fallback", TEXT, "exit", "Action after a failure; only 'exit'.");
   }
 
   /**

@@ -12,26 +12,22 @@ import java.util.List;
 
 /** The options for the member, its cluster and its storage. */
 final class StoreOptions {
-  private static final String BBOLT =
-      "they tune bbolt, which Cairn does not use; look at --backend";
+  private static final String BBOLT = "they tune bbolt, which Cairn does not use; see --backend";
 
   private static final String LOG_SIZE =
-      "the log is cut by its size, and what is cut off is removed at once";
+      "the log is truncated by size, and old segments are removed at once";
 
-  private static final String PACE = "compaction goes at the pace of the writes beside it";
+  private static final String PACE = "compaction adapts its pace to the write load";
 
-  private static final String PINGS = "members ping each other and find broken connections by that";
+  private static final String PINGS = "members detect broken connections with pings";
 
-  private static final String REUSED =
-      "ports of connections that have just ended are used again in any case";
+  private static final String REUSED = "addresses of recently closed connections are always reused";
 
-  private static final String DOWNGRADE =
-      "there is no older version of the data's format to go back to";
+  private static final String DOWNGRADE = "there is no older data format to downgrade to";
 
   private static final String V2 = "Cairn has no v2 store";
 
-  private static final String PORTS =
-      "of two members at one port, each would get requests that are meant for the other";
+  private static final String PORTS = "two members on one port would receive each other's requests";
 
   private StoreOptions() {}
 
@@ -48,41 +44,45 @@ final class StoreOptions {
     return new OptionSection("Member")
         .add("name", TEXT, "default", "Name of this member.")
         .add("data-dir", TEXT, "", "Data directory; <name>.etcd if empty.")
-        .add("wal-dir", TEXT, "", "Directory of the log, such as one on another disk.")
+        .add("wal-dir", TEXT, "", "Directory of the write-ahead log, for example on another disk.")
         .add(
             "memory-budget",
             TEXT,
             "",
-            "Memory of the process, such as 2G; if empty 384M, and spare memory for reads.")
+            "Memory of the process, such as 2G; by default 384M, plus spare memory for " + "reads.")
         .add(
             "index-memory-limit",
             TEXT,
             "",
-            "Size of the key index at which puts are refused, such as 1G; if empty, by system"
-                + " memory.")
+            "Size of the key index at which puts are refused, such as 1G; by default "
+                + "derived from system memory.")
         .add("config-file", TEXT, "", "Configuration file, in place of all other options.")
         .add("version", BOOL, "false", "Print the version and exit.")
-        .add(
-            "listen-peer-urls",
-            URLS,
-            "http://localhost:2380",
-            "URLs to listen on for other members.")
+        .add("listen-peer-urls", URLS, "http://localhost:2380", "URLs to listen on for peers.")
         .add("listen-client-urls", URLS, "http://localhost:2379", "URLs to listen on for clients.")
         .add("heartbeat-interval", UNSIGNED, "100", "Milliseconds between heartbeats.")
         .add(
             "election-timeout",
             UNSIGNED,
             "1000",
-            "Milliseconds without a leader until an election.")
-        .add("initial-election-tick-advance", BOOL, "true", "Hasten the first election.")
+            "Milliseconds without a leader before an election.")
+        .add(
+            "initial-election-tick-advance",
+            BOOL,
+            "true",
+            "Shorten the first election timeout after a start.")
         .add(
             "quota-backend-bytes", SIGNED, "0", "Bytes in use at which puts are refused; 0: 2 GiB.")
-        .add("max-txn-ops", UNSIGNED, "128", "Most operations of a transaction.")
-        .add("max-request-bytes", UNSIGNED, "1572864", "Largest request of a client.")
-        .add("max-concurrent-streams", UNSIGNED, "4294967295", "Most calls per connection.")
-        .add("grpc-keepalive-min-time", DURATION, "5s", "Shortest time between pings.")
+        .add("max-txn-ops", UNSIGNED, "128", "Maximum operations in a transaction.")
+        .add("max-request-bytes", UNSIGNED, "1572864", "Maximum size of a client request.")
+        .add(
+            "max-concurrent-streams",
+            UNSIGNED,
+            "4294967295",
+            "Maximum concurrent calls per connection.")
+        .add("grpc-keepalive-min-time", DURATION, "5s", "Minimum time between a client's pings.")
         .add("grpc-keepalive-interval", DURATION, "2h", "Time between the server's pings.")
-        .add("grpc-keepalive-timeout", DURATION, "20s", "Longest wait for a ping's answer.")
+        .add("grpc-keepalive-timeout", DURATION, "20s", "Timeout of the server's pings.")
         .addIgnored("snapshot-count", UNSIGNED, "10000", LOG_SIZE, "Entries between snapshots.")
         .addIgnored("max-snapshots", UNSIGNED, "5", LOG_SIZE, "Snapshot files kept.")
         .addIgnored("max-wals", UNSIGNED, "5", LOG_SIZE, "Log files kept.")
@@ -99,10 +99,14 @@ final class StoreOptions {
             PORTS,
             "Share listening ports with other processes.")
         .addIgnored(
-            "socket-reuse-address", BOOL, "false", REUSED, "Listen while old connections end.")
+            "socket-reuse-address",
+            BOOL,
+            "false",
+            REUSED,
+            "Reuse addresses of recently closed connections.")
         .addIgnored("raft-read-timeout", DURATION, "5s", PINGS, "Read timeout between members.")
         .addIgnored("raft-write-timeout", DURATION, "5s", PINGS, "Write timeout between members.")
-        .add("feature-gates", TEXT, "", "Features to switch: Name=true[,Name=false...].");
+        .add("feature-gates", TEXT, "", "Features to turn on or off: Name=true[,Name=false...].");
   }
 
   private static OptionSection clustering() {
@@ -114,25 +118,22 @@ final class StoreOptions {
             URLS,
             advertised,
             "URLs by which other members reach this one.")
-        .add(
-            "initial-cluster",
-            TEXT,
-            "default=" + advertised,
-            "All members at the start: name=URL,...")
+        .add("initial-cluster", TEXT, "default=" + advertised, "Initial members: name=URL,...")
         .add("initial-cluster-state", TEXT, "new", "'new', or 'existing' to join a cluster.")
-        .add("initial-cluster-token", TEXT, "etcd-cluster", "Tells new clusters apart.")
+        .add(
+            "initial-cluster-token", TEXT, "etcd-cluster", "Token that distinguishes new clusters.")
         .add(
             "advertise-client-urls",
             URLS,
             "http://localhost:2379",
             "URLs by which clients reach this member.")
         .add("strict-reconfig-check", BOOL, "true", "Refuse changes that endanger a quorum.")
-        .add("pre-vote", BOOL, "true", "Ask before an election whether it can succeed.")
+        .add("pre-vote", BOOL, "true", "Run a pre-vote before an election.")
         .add("auto-compaction-mode", TEXT, "periodic", "'periodic' or 'revision'.")
         .add("auto-compaction-retention", TEXT, "0", "Hours, duration or revisions; 0: off.");
     DiscoveryOptions.addTo(section);
     return section.addIgnored(
-        "v2-deprecation", TEXT, "write-only", V2, "Phase of the removal of etcd's v2.");
+        "v2-deprecation", TEXT, "write-only", V2, "Phase of the deprecation of etcd's v2 store.");
   }
 
   private static OptionSection features() {
@@ -144,7 +145,7 @@ final class StoreOptions {
             "Time between progress notifications; 0: 10m.")
         .addIgnored(
             "snapshot-catchup-entries", UNSIGNED, "5000", LOG_SIZE, "Entries kept for followers.")
-        .add("max-learners", SIGNED, "1", "Most learners of the cluster.")
+        .add("max-learners", SIGNED, "1", "Maximum number of learners.")
         .add("corrupt-check-time", DURATION, "0s", "Time between comparisons of all data.")
         .add(
             "compact-hash-check-time",
@@ -159,18 +160,22 @@ final class StoreOptions {
             "warning-apply-duration",
             DURATION,
             "100ms",
-            "Duration from which the log warns of slow entries.")
+            "Threshold above which slow applies are logged.")
         .addIgnored(
             "bootstrap-defrag-threshold-megabytes",
             UNSIGNED,
             "0",
             BBOLT,
-            "Free space at which a start defragments.");
+            "Free space that triggers defragmentation at start.");
   }
 
   private static OptionSection unsafe() {
-    return new OptionSection("Unsafe feature")
-        .add("force-new-cluster", BOOL, "false", "Go on alone, without all other members.")
-        .add("unsafe-no-fsync", BOOL, "false", "Sync nothing: a power cut loses data.");
+    return new OptionSection("Unsafe features")
+        .add(
+            "force-new-cluster",
+            BOOL,
+            "false",
+            "Continue as a one-member cluster, removing all others.")
+        .add("unsafe-no-fsync", BOOL, "false", "Disable fsync; a power cut loses data.");
   }
 }

@@ -83,7 +83,7 @@ final class UrlList {
               + option
               + ": expected IP in URL for binding ("
               + url
-              + "); 0.0.0.0 stands for all addresses of the machine");
+              + "); use 0.0.0.0 for all addresses of the machine");
     }
     return new InetSocketAddress(host, port(authority));
   }
@@ -126,7 +126,7 @@ final class UrlList {
         }
         if (!authority.startsWith("[") && authority.indexOf(':') != authority.lastIndexOf(':')) {
           throw new IllegalArgumentException(
-              "an IPv6 address stands in brackets, as in http://[::1]:2379: " + url);
+              "an IPv6 address must be in brackets, as in http://[::1]:2379: " + url);
         }
       }
       case "unix", "unixs" -> {
@@ -136,12 +136,12 @@ final class UrlList {
         }
         if (path.getBytes(UTF_8).length > SOCKET_BYTES_MAX) {
           throw new IllegalArgumentException(
-              "the path of a Unix socket has at most " + SOCKET_BYTES_MAX + " bytes: " + url);
+              "the path of a Unix socket must have at most " + SOCKET_BYTES_MAX + " bytes: " + url);
         }
       }
       case "" ->
           throw new IllegalArgumentException(
-              "a URL begins with http://, https://, unix:// or unixs://: \"" + url + "\"");
+              "a URL must begin with http://, https://, unix:// or unixs://: \"" + url + "\"");
       default ->
           throw new IllegalArgumentException(
               "URL scheme must be http, https, unix, or unixs: " + url);

@@ -14,7 +14,7 @@ import java.util.List;
  */
 @ThreadSafe
 final class AbsentParts implements MetricSource {
-  private static final String HELP = "Of a part of etcd that this server does not have.";
+  private static final String HELP = "Belongs to a part of etcd that this server does not have.";
 
   private static final List<String> COUNTERS =
       List.of(

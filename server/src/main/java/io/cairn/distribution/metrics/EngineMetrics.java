@@ -45,18 +45,16 @@ final class EngineMetrics implements MetricSource {
   public void collect(MetricSink sink) {
     sink.histogram(
             "etcd_disk_backend_commit_duration_seconds",
-            "The latency distributions of commit called by backend.")
+            "Time taken by each commit to the storage engine.")
         .add(commits);
     sink.histogram(
-            "etcd_disk_backend_defrag_duration_seconds",
-            "The latency distribution of backend defragmentation.")
+            "etcd_disk_backend_defrag_duration_seconds", "Time taken by each defragmentation.")
         .add(reclaims);
     sink.gauge(
             "etcd_disk_defrag_inflight",
-            "Whether or not defrag is active on the member. 1 means active, 0 means not.")
+            "1 while this member defragments its storage, otherwise 0.")
         .add(reclaiming.sum());
-    sink.gauge(
-            "etcd_mvcc_db_open_read_transactions", "The number of currently open read transactions")
+    sink.gauge("etcd_mvcc_db_open_read_transactions", "Open views of the storage engine.")
         .add(openViews.sum());
     sources.stream().findFirst().ifPresent(source -> source.collect(sink));
   }

@@ -13,7 +13,8 @@ record FeatureMetrics(List<Feature> features) implements MetricSource {
   @Override
   public void collect(MetricSink sink) {
     MetricSink.Values enabled =
-        sink.gauge("etcd_server_feature_enabled", "Whether or not a feature is enabled. 1 is yes.");
+        sink.gauge(
+            "etcd_server_feature_enabled", "1 for each feature gate that is enabled, otherwise 0.");
     for (Feature feature : features) {
       enabled.add(feature.isOn() ? 1 : 0, "name", feature.name(), "stage", feature.stage());
     }

@@ -49,28 +49,27 @@ final class ProcessMetrics implements MetricSource {
     String stat = Files.readString(PROCESS.resolve("stat"));
     // The name is in parentheses and may contain anything.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    sink.counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.")
+    sink.counter(
+            "process_cpu_seconds_total",
+            "CPU time that the process has used, in user and system mode.")
         .add((number(fields, USER_TICKS) + number(fields, SYSTEM_TICKS)) / TICKS_PER_SECOND);
-    sink.gauge("process_resident_memory_bytes", "Resident memory size in bytes.")
+    sink.gauge("process_resident_memory_bytes", "Physical memory that the process occupies.")
         .add(residentBytes(Files.readAllLines(PROCESS.resolve("status"))));
-    sink.gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.")
+    sink.gauge("process_virtual_memory_bytes", "Address space that the process has mapped.")
         .add(number(fields, VIRTUAL_BYTES));
-    sink.gauge(
-            "process_virtual_memory_max_bytes",
-            "Maximum amount of virtual memory available in bytes.")
+    sink.gauge("process_virtual_memory_max_bytes", "The limit on the address space of the process.")
         .add(-1); // Prometheus' library reports no limit as -1.
-    sink.gauge(
-            "process_start_time_seconds", "Start time of the process since unix epoch in seconds.")
+    sink.gauge("process_start_time_seconds", "When the process started, in Unix time.")
         .add(bootSeconds() + number(fields, START_TICKS) / TICKS_PER_SECOND);
     long open;
     try (Stream<Path> descriptors = Files.list(PROCESS.resolve("fd"))) {
       open = descriptors.count();
     }
-    sink.gauge("process_open_fds", "Number of open file descriptors.").add(open);
-    sink.gauge("process_max_fds", "Maximum number of open file descriptors.")
+    sink.gauge("process_open_fds", "File descriptors that the process has open.").add(open);
+    sink.gauge("process_max_fds", "The limit on open file descriptors.")
         .add(ProcessLimits.openFiles());
-    sink.gauge("os_fd_used", "The number of used file descriptors.").add(open);
-    sink.gauge("os_fd_limit", "The file descriptor limit.").add(ProcessLimits.openFiles());
+    sink.gauge("os_fd_used", "File descriptors that the process has open.").add(open);
+    sink.gauge("os_fd_limit", "The limit on open file descriptors.").add(ProcessLimits.openFiles());
     collectTraffic(sink);
   }
 
@@ -95,16 +94,16 @@ final class ProcessMetrics implements MetricSource {
     }
     sink.counter(
             "process_network_receive_bytes_total",
-            "Number of bytes received by the process over the network.")
+            "Bytes received in the network namespace of the process.")
         .add(received);
     sink.counter(
             "process_network_transmit_bytes_total",
-            "Number of bytes sent by the process over the network.")
+            "Bytes sent in the network namespace of the process.")
         .add(sent);
   }
 
   private static void collectJvm(MetricSink sink) {
-    sink.gauge("etcd_server_go_version", "Which runtime the server runs on, here that of Java.")
+    sink.gauge("etcd_server_go_version", "Always 1; the label holds the Java version.")
         .add(1, "server_go_version", "java" + Runtime.version());
     Runtime runtime = Runtime.getRuntime();
     sink.gauge("jvm_memory_used_bytes", "Used bytes of the JVM's heap.")

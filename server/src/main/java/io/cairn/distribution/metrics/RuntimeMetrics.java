@@ -23,7 +23,7 @@ final class RuntimeMetrics implements MetricSource {
   public void collect(MetricSink sink) {
     Runtime runtime = Runtime.getRuntime();
     int threads = ManagementFactory.getThreadMXBean().getThreadCount();
-    sink.gauge("go_info", "Information about the runtime, here Java's.")
+    sink.gauge("go_info", "Always 1; the label holds the Java version.")
         .add(1, "version", "java" + Runtime.version());
     gauge(sink, "go_goroutines", "Number of threads.", threads);
     gauge(sink, "go_threads", "Number of threads.", threads);
@@ -44,7 +44,7 @@ final class RuntimeMetrics implements MetricSource {
       count += collector.getCollectionCount();
     }
     sink.summary("go_gc_duration_seconds", "Time spent in garbage collections.", seconds, count);
-    gauge(sink, "go_gc_gogc_percent", "Target of the collector; the JVM has none.", 0);
+    gauge(sink, "go_gc_gogc_percent", "The target of Go's collector; the JVM has none.", 0);
     gauge(
         sink,
         "go_gc_gomemlimit_bytes",
@@ -105,10 +105,11 @@ final class RuntimeMetrics implements MetricSource {
           "stack_inuse_bytes",
           "stack_sys_bytes"
         }) {
-      gauge(sink, "go_memstats_" + unknown, "Of Go's runtime only.", 0);
+      gauge(sink, "go_memstats_" + unknown, "Specific to Go; present for dashboards only.", 0);
     }
-    sink.counter("go_memstats_frees_total", "Of Go's runtime only.").add(0);
-    sink.counter("go_memstats_mallocs_total", "Of Go's runtime only.").add(0);
+    sink.counter("go_memstats_frees_total", "Specific to Go; present for dashboards only.").add(0);
+    sink.counter("go_memstats_mallocs_total", "Specific to Go; present for dashboards only.")
+        .add(0);
   }
 
   private static long allocatedBytes() {

@@ -69,7 +69,8 @@ public record Installed(
         new Installed(descriptor.name(), plugin, descriptor, options, source, isDropIn);
     if (descriptor.spiVersion() != PluginDescriptor.SPI_VERSION) {
       throw new PluginException(
-          "%s is made for version %d of the plugin interface, but this server has version %d; use a build for this server"
+          ("%s was built for version %d of the plugin interface, but this server has "
+                  + "version %d; use a build for this server")
               .formatted(installed, descriptor.spiVersion(), PluginDescriptor.SPI_VERSION));
     }
     Class<? extends Plugin> required = INTERFACES.getOrDefault(descriptor.kind(), Plugin.class);

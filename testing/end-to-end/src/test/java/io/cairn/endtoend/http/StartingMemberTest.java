@@ -138,6 +138,7 @@ final class StartingMemberTest {
     }
     assertThat(get(port, "/kv/early").body()).isEqualTo("value");
     assertThat(get(metricsPort, "/readyz").statusCode()).isEqualTo(200);
-    assertThat(Files.readString(folder.resolve("log0"))).doesNotContain("could not be measured");
+    assertThat(Files.readString(folder.resolve("log0")))
+        .doesNotContain("cannot collect the metrics");
   }
 }
