@@ -44,6 +44,8 @@
     <module>tls</module>
     <module>support/cli</module>
     <module>server</module>
+    <module>support/training</module>
+    <module>support/packaging</module>
     <module>distribution</module>
     <module>testing/junit</module>
     <module>testing/end-to-end</module>
@@ -298,6 +300,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-tls</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-training</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

@@ -17,22 +17,14 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** The server's process. */
 public final class Main {
-  /** The property with the directory of the training run's classes. Only the build sets it. */
-  private static final String TRAINING = "io.cairn.distribution.training";
-
-  private static final String TRAINING_RUN = "io.cairn.distribution.training.AotTrainingRun";
-
   private Main() {}
 
   /** Assembles a server from the modules of a distribution. */
@@ -120,18 +112,13 @@ public final class Main {
     LibraryLog.install(log);
     try {
       StopSignal signal = StopSignal.install(log);
-      CollectorAffinity.pinIfWanted(log);
       boolean acceptsTls = config.values().acceptsTls();
-      String training = System.getProperty(TRAINING);
-      if (training != null) {
-        train(Path.of(training), config, one -> assembly.server(one, log));
-        return 0;
-      }
       Server server = assembly.server(config, log);
       if (acceptsTls) {
         signal.onHangup(server::refreshCertificates);
       }
-      if (!server.start(signal.received(), HeapWarmUp::run).isEmpty()) {
+      // A full collection promotes the objects of the start, before requests would wait for that.
+      if (!server.start(signal.received(), System::gc).isEmpty()) {
         InitDaemon.tellReady(System.getenv(InitDaemon.VARIABLE), log);
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();
@@ -144,29 +131,16 @@ public final class Main {
             "data-dir used by this member must be removed",
             field("data-dir", config.dataDir().toString()));
       }
-      StopSignal.LastSignal last = departed ? () -> {} : signal.prepareToRaise();
       server.stop();
-      last.raise();
+      if (!departed) {
+        signal.raise();
+      }
       return 0;
     } catch (StartException e) {
       return 1; // The server has logged the cause.
     } catch (Exception | LinkageError e) {
       log.log(Level.FATAL, "failed to start", field("error", e));
       return 1;
-    }
-  }
-
-  /**
-   * Loads the training run from outside the class path. The class path must equal that of later
-   * starts, or the JVM ignores the cache.
-   */
-  private static void train(
-      Path folder, ServerConfig config, Function<ServerConfig, Server> servers) throws Exception {
-    try (URLClassLoader classes = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
-      classes
-          .loadClass(TRAINING_RUN)
-          .getMethod("run", ServerConfig.class, Function.class)
-          .invoke(null, config, servers);
     }
   }
 

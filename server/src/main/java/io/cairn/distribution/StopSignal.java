@@ -2,172 +2,120 @@
 package io.cairn.distribution;
 
 import static io.cairn.spi.environment.EventLog.field;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.cairn.spi.environment.EventLog;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.lang.reflect.Method;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 
 /**
- * Waits for the signals that stop a server, and re-raises them at the end, so that the parent sees
- * the same exit status as with etcd. Signals without a meaning for the server are ignored, also as
- * in etcd.
+ * Catches the signals that stop a server, and raises them again at the end, so that the parent
+ * process sees the same exit status as with etcd.
  *
  * <p>The JDK offers signals only through {@code sun.misc.Signal}, which causes a compiler warning
  * wherever it is named. This class therefore uses reflection.
  */
 final class StopSignal {
-  private static final List<String> STOPPING = List.of("TERM", "INT");
+  private static final int SIGINT = 2;
+  private static final int SIGTERM = 15;
 
-  /**
-   * These signals are ignored. By default they terminate the process, and operators send USR1 to
-   * any process with a log file.
-   */
-  private static final List<String> MEANINGLESS =
+  /** These would terminate the process. etcd ignores them, and log rotation tools send USR1. */
+  private static final List<String> IGNORED =
       List.of("USR1", "ALRM", "VTALRM", "PROF", "IO", "PWR");
 
-  private final Class<?> type;
-  private final Class<?> handlerType;
-  private final Method handle;
-  private final CompletableFuture<Object> received = new CompletableFuture<>();
+  private final CompletableFuture<Integer> received = new CompletableFuture<>();
+  private final EventLog log;
 
-  private StopSignal() throws ReflectiveOperationException {
-    this.type = Class.forName("sun.misc.Signal");
-    this.handlerType = Class.forName("sun.misc.SignalHandler");
-    this.handle = type.getMethod("handle", type, handlerType);
+  private StopSignal(EventLog log) {
+    this.log = log;
   }
 
-  /** Catches SIGTERM and SIGINT from now on, also if the parent process ignored them. */
+  /** Catches SIGTERM and SIGINT from now on, even if the parent process ignored them. */
   static StopSignal install(EventLog log) {
-    try {
-      StopSignal stop = new StopSignal();
-      Object handler =
-          Proxy.newProxyInstance(
-              StopSignal.class.getClassLoader(),
-              new Class<?>[] {stop.handlerType},
-              (proxy, method, arguments) -> stop.onCall(method, arguments, log));
-      Object ignore = stop.handlerType.getField("SIG_IGN").get(null);
-      for (String name : STOPPING) {
-        Object before = stop.handle.invoke(null, stop.signal(name), handler);
-        if (ignore.equals(before)) {
-          // The JVM does not handle a signal that was ignored at startup, as SIGINT is in
-          // background jobs started with '&'.
-          NativeSignal.restoreDefault(stop.number(name));
-          var _ = stop.handle.invoke(null, stop.signal(name), handler);
-        }
-      }
-      for (String name : MEANINGLESS) {
-        var _ = stop.handle.invoke(null, stop.signal(name), ignore);
-      }
-      return stop;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this Java runtime lacks the module jdk.unsupported", e);
-    }
+    StopSignal stop = new StopSignal(log);
+    stop.stopOn("TERM", SIGTERM, "terminated");
+    stop.stopOn("INT", SIGINT, "interrupt");
+    IGNORED.forEach(name -> handle(name, () -> {}));
+    return stop;
   }
 
-  /** Runs {@code action} at each SIGHUP, a signal that terminates etcd. */
+  /** Runs {@code action} at each SIGHUP. */
   void onHangup(Runnable action) {
-    Object handler =
-        Proxy.newProxyInstance(
-            StopSignal.class.getClassLoader(),
-            new Class<?>[] {handlerType},
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("handle")) {
-                action.run();
-              }
-              return null;
-            });
-    try {
-      var _ = handle.invoke(null, signal("HUP"), handler);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot handle SIGHUP", e);
-    }
+    handle("HUP", action);
   }
 
-  private Object signal(String name) throws ReflectiveOperationException {
-    return type.getConstructor(String.class).newInstance(name);
-  }
-
-  private int number(String name) throws ReflectiveOperationException {
-    return (int) type.getMethod("getNumber").invoke(signal(name));
-  }
-
-  private Object onCall(Method method, Object[] arguments, EventLog log) {
-    if (method.getName().equals("handle") && !received.isDone()) {
-      boolean interrupt = arguments[0].toString().equals("SIGINT");
-      log.info(
-          "received signal; shutting down",
-          field("signal", interrupt ? "interrupt" : "terminated"));
-      received.complete(arguments[0]);
-    }
-    return this; // The value is ignored, because the handler's method is void.
-  }
-
-  /** Completes when a stop signal has been received. */
-  CompletableFuture<Object> received() {
+  /** Completes with the number of the first stop signal. */
+  CompletableFuture<Integer> received() {
     return received;
   }
 
-  /**
-   * Prepares to terminate the process with the signal that it has received.
-   *
-   * <p>The JVM does not raise a signal that it does not handle, so a shell sends it. Starting a
-   * shell takes as long as stopping the server, so the shell starts concurrently and waits for a
-   * line of input. If this process exits in another way, the shell exits too. PID 1 of a container
-   * simply exits.
-   *
-   * @return the action to run last
-   */
-  LastSignal prepareToRaise() {
-    long pid = ProcessHandle.current().pid();
-    if (pid == 1) {
-      return () -> {};
+  /** Terminates the process by the signal that it has received. For PID 1 this has no effect. */
+  void raise() {
+    int signal = received.join();
+    restoreDefault(signal);
+    // The JDK raises only the signals that it handles.
+    callLibc("raise", FunctionDescriptor.of(JAVA_INT, JAVA_INT), signal);
+  }
+
+  private void stopOn(String name, int number, String description) {
+    Runnable stop =
+        () -> {
+          if (!received.isDone()) {
+            log.info("received signal; shutting down", field("signal", description));
+            received.complete(number);
+          }
+        };
+    // Background jobs started with '&' inherit SIGINT as ignored, and the JVM leaves it that way.
+    if (!handle(name, stop)) {
+      restoreDefault(number);
+      handle(name, stop);
     }
-    Object signal = received.join();
-    String name = signal.toString().substring("SIG".length());
-    // A terminal sends its signals to the shell, too.
-    String script = "trap '' INT TERM HUP; read line && kill -s " + name + " " + pid;
-    FutureTask<Process> shell =
-        new FutureTask<>(() -> new ProcessBuilder("/bin/sh", "-c", script).start());
-    Thread.ofPlatform().name("last-signal").daemon().start(shell);
-    return () -> raise(signal, shell);
   }
 
-  /** Terminates the process. */
-  interface LastSignal {
-    /** Returns only if the signal has not terminated the process. */
-    void raise() throws InterruptedException;
-  }
-
-  private void raise(Object signal, Future<Process> shell) throws InterruptedException {
+  /** Installs a handler. Returns false if the signal was ignored before. */
+  private static boolean handle(String name, Runnable action) {
     try {
-      var _ = handle.invoke(null, signal, handlerType.getField("SIG_DFL").get(null));
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      Object proxy =
+          Proxy.newProxyInstance(
+              StopSignal.class.getClassLoader(),
+              new Class<?>[] {handler},
+              (_, _, _) -> {
+                action.run(); // The JDK calls only the interface's one method.
+                return null;
+              });
+      Object before =
+          signal
+              .getMethod("handle", signal, handler)
+              .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+      return !handler.getField("SIG_IGN").get(null).equals(before);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot end by the signal received", e);
+      throw new IllegalStateException("cannot handle the signal SIG" + name, e);
     }
-    release(shell);
   }
 
-  /**
-   * Makes the shell send the signal. Returns if there is no shell, as in a minimal image.
-   * Everything has stopped by then, so the process exits normally.
-   */
-  static void release(Future<Process> shell) throws InterruptedException {
-    Process ready;
+  private static void restoreDefault(int signal) {
+    // SIG_DFL is the null pointer.
+    callLibc(
+        "signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS), signal, MemorySegment.NULL);
+  }
+
+  @SuppressWarnings("restricted") // The launcher permits native access.
+  private static void callLibc(String function, FunctionDescriptor type, Object... arguments) {
+    Linker linker = Linker.nativeLinker();
     try {
-      ready = shell.get();
-      try (OutputStream line = ready.getOutputStream()) {
-        line.write('\n');
-      }
-    } catch (ExecutionException | IOException e) {
-      return;
+      var _ =
+          linker
+              .downcallHandle(linker.defaultLookup().findOrThrow(function), type)
+              .invokeWithArguments(arguments);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call " + function + "() of the C library", e);
     }
-    var _ = ready.waitFor();
   }
 }

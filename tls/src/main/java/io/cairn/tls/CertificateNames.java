@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1BMPString;
 import org.bouncycastle.asn1.ASN1Encodable;
@@ -78,7 +79,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
         X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs()) {
       for (AttributeTypeAndValue attribute : part.getTypesAndValues()) {
         String value = string(attribute.getValue());
-        if (attribute.getType().equals(BCStyle.CN)) {
+        if (Objects.equals(attribute.getType(), BCStyle.CN)) {
           name = value;
         }
       }

@@ -160,8 +160,9 @@ final class ParsedCertificate {
       }
       boolean isHandled =
           UNDERSTOOD.contains(id)
-              || (id.equals(Extension.subjectAlternativeName) && !names.altNames().isEmpty())
-              || (id.equals(Extension.nameConstraints)
+              || (Objects.equals(id, Extension.subjectAlternativeName)
+                  && !names.altNames().isEmpty())
+              || (Objects.equals(id, Extension.nameConstraints)
                   && constraints != null
                   && constraints.isComplete());
       if (!isHandled) {

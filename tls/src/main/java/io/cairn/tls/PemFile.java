@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.Provider;
 import java.security.cert.CRL;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -31,15 +30,10 @@ import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8DecryptorProviderBuilder;
-import org.bouncycastle.openssl.jcajce.JcePEMDecryptorProviderBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
-import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
 
@@ -145,20 +139,12 @@ record PemFile(Path path, String content) {
   }
 
   private PrivateKeyInfo decrypt(Object encrypted, PemFile password) throws IOException {
-    // The JDK does not support all ciphers of openssl. Loading this provider takes a while.
-    Provider ciphers = new BouncyCastleProvider();
     // The password is UTF-8, as it is when openssl reads it from a terminal.
     String text = new String(withoutMark(password.content()).getBytes(ISO_8859_1), UTF_8);
     char[] secret = text.lines().findFirst().orElse("").toCharArray();
     try {
-      return encrypted instanceof PEMEncryptedKeyPair pair
-          ? pair.decryptKeyPair(
-                  new JcePEMDecryptorProviderBuilder().setProvider(ciphers).build(secret))
-              .getPrivateKeyInfo()
-          : ((PKCS8EncryptedPrivateKeyInfo) encrypted)
-              .decryptPrivateKeyInfo(
-                  new JceOpenSSLPKCS8DecryptorProviderBuilder().setProvider(ciphers).build(secret));
-    } catch (IOException | OperatorCreationException | PKCSException e) {
+      return EncryptedKeys.decrypt(encrypted, secret);
+    } catch (IOException e) {
       throw unusable(
           "the key cannot be decrypted with the password in '" + password.path() + "'", e);
     }
@@ -166,7 +152,7 @@ record PemFile(Path path, String content) {
 
   private List<Object> objects() throws IOException {
     List<Object> objects = new ArrayList<>();
-    try (PEMParser parser = new Parser(withLineBreaks(content))) {
+    try (Parser parser = new Parser(withLineBreaks(content))) {
       for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
         objects.add(next);
       }

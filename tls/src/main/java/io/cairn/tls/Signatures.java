@@ -9,6 +9,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.util.List;
+import java.util.Objects;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
@@ -58,7 +59,7 @@ final class Signatures {
   /** Rejects the keys for which Go refuses a certificate even if no chain uses it. */
   static void checkKeyEncoding(PublicKey key) throws IOException {
     AlgorithmIdentifier type = info(key).getAlgorithm();
-    if (type.getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)
+    if (Objects.equals(type.getAlgorithm(), X9ObjectIdentifiers.id_ecPublicKey)
         && CURVES.stream().noneMatch(curve -> curve.equals(type.getParameters()))) {
       throw new IOException("unsupported elliptic curve");
     }
@@ -80,9 +81,9 @@ final class Signatures {
     PublicKey key = certificate.x509().getPublicKey();
     ASN1ObjectIdentifier type = info(key).getAlgorithm().getAlgorithm();
     boolean isSupported =
-        type.equals(X9ObjectIdentifiers.id_ecPublicKey)
-            || type.equals(ED25519)
-            || (type.equals(PKCSObjectIdentifiers.rsaEncryption)
+        Objects.equals(type, X9ObjectIdentifiers.id_ecPublicKey)
+            || Objects.equals(type, ED25519)
+            || (Objects.equals(type, PKCSObjectIdentifiers.rsaEncryption)
                 && key instanceof RSAPublicKey rsa
                 && rsa.getModulus().bitLength() >= RSA_BITS_MIN
                 && rsa.getPublicExponent().bitLength() <= RSA_EXPONENT_BITS_MAX);
@@ -99,7 +100,7 @@ final class Signatures {
     X509Certificate x509 = certificate.x509();
     ASN1ObjectIdentifier algorithm = new ASN1ObjectIdentifier(x509.getSigAlgOID());
     boolean isSupported =
-        algorithm.equals(PKCSObjectIdentifiers.id_RSASSA_PSS)
+        Objects.equals(algorithm, PKCSObjectIdentifiers.id_RSASSA_PSS)
             ? isSupportedPss(x509)
             : ALGORITHMS.contains(algorithm);
     if (!isSupported) {
@@ -121,11 +122,11 @@ final class Signatures {
       AlgorithmIdentifier maskHash =
           AlgorithmIdentifier.getInstance(pss.getMaskGenAlgorithm().getParameters());
       return maskHash != null
-          && hash.equals(maskHash.getAlgorithm())
+          && Objects.equals(hash, maskHash.getAlgorithm())
           && switch (pss.getSaltLength().intValueExact()) {
-            case 32 -> hash.equals(NISTObjectIdentifiers.id_sha256);
-            case 48 -> hash.equals(NISTObjectIdentifiers.id_sha384);
-            case 64 -> hash.equals(NISTObjectIdentifiers.id_sha512);
+            case 32 -> Objects.equals(hash, NISTObjectIdentifiers.id_sha256);
+            case 48 -> Objects.equals(hash, NISTObjectIdentifiers.id_sha384);
+            case 64 -> Objects.equals(hash, NISTObjectIdentifiers.id_sha512);
             default -> false;
           };
     } catch (RuntimeException malformed) {

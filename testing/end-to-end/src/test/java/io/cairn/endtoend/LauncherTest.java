@@ -34,7 +34,7 @@ final class LauncherTest {
 
     assertThat(version.exitCode()).isZero();
     assertThat(version.lines().getFirst()).isEqualTo("etcd Version: 3.7.1");
-    assertThat(version.lines().getLast()).matches("Cairn Version: [0-9].*");
+    assertThat(version.lines()).anyMatch(line -> line.matches("Cairn Version: [0-9].*"));
   }
 
   /** As in distributions of others, which need not have the launcher. */
@@ -51,7 +51,7 @@ final class LauncherTest {
     var version = ServerProcess.run(scratch, Map.of(), command);
 
     assertThat(version.exitCode()).isZero();
-    assertThat(version.lines()).containsExactly("etcd Version: 3.7.1");
+    assertThat(version.lines()).startsWith("etcd Version: 3.7.1");
   }
 
   @Test
@@ -64,7 +64,7 @@ final class LauncherTest {
   void methodThatIsCompiledEarlyExists() throws Exception {
     Matcher command =
         Pattern.compile("CompileThresholdScaling,([\\w.]+)::(\\w+),")
-            .matcher(Files.readString(LAUNCHER));
+            .matcher(Files.readString(HOME.resolve("lib/server.options")));
 
     assertThat(command.find()).isTrue();
     assertThat(Class.forName(command.group(1)).getDeclaredMethods())

@@ -35,11 +35,13 @@ final class CodeRules {
     "..io.cairn.grpctls..",
     "..io.cairn.http2..",
     "..io.cairn.junit..",
+    "..io.cairn.packaging..",
     "..io.cairn.simulator.command..",
     "..io.cairn.simulator.engines..",
     "..io.cairn.simulator.suite..",
     "..io.cairn.spi.storage.files..",
     "..io.cairn.tls..",
+    "..io.cairn.training..",
     // A suite of tests, though published: it makes folders for engines and threads to disturb them.
     "..io.cairn.conformancetests..",
   };
@@ -51,6 +53,7 @@ final class CodeRules {
     "..io.cairn.conformancetests.runner..",
     "..io.cairn.distribution..",
     "..io.cairn.simulator.command..",
+    "..io.cairn.training..",
   };
 
   /** Their order of iteration differs from run to run, or would invite to rely on it. */
@@ -111,6 +114,8 @@ final class CodeRules {
 
   static final ArchRule NO_JAVAX_INJECT =
       noClasses()
+          .that()
+          .resideOutsideOfPackage("..io.cairn.packaging..") // Maven knows only javax.inject.
           .should()
           .dependOnClassesThat()
           .resideInAPackage("javax.inject..")

@@ -32,7 +32,15 @@ final class ModuleRules {
 
   /** May name plugins, since choosing among them is what they do. */
   private static final Set<String> ASSEMBLERS =
-      Set.of("benchmarks", "cli", "standard", "endtoend", "examples", "junit", "simulator");
+      Set.of(
+          "benchmarks",
+          "cli",
+          "standard",
+          "endtoend",
+          "examples",
+          "junit",
+          "simulator",
+          "training");
 
   private static final Set<String> PLUGINS =
       Set.of("apigrpc", "apihttp", "authrbac", "consensusraft", "networkgrpc", "tls");

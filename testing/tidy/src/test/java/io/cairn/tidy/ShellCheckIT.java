@@ -27,7 +27,9 @@ final class ShellCheckIT {
     SourceTree tree = SourceTree.ofThisBuild();
     List<String> scripts = scripts(tree);
 
-    assertThat(scripts).contains(".ci/run", "distribution/src/main/launcher/cairn");
+    assertThat(scripts)
+        .contains(
+            ".ci/run", "support/packaging/src/main/resources/io/cairn/packaging/home/bin/cairn");
     assertThat(findings(tree, scripts)).isEmpty();
   }
 

@@ -16,7 +16,7 @@ final class SourceTreeTest {
   @Test
   void everyModuleOfTheProductIsFound() {
     assertThat(SourceTree.ofThisBuild().modules())
-        .hasSize(26)
+        .hasSize(28)
         .allSatisfy(module -> assertThat(module.resolve("src")).isDirectory());
   }
 

@@ -52,7 +52,11 @@ final class InstallScriptIT {
     assertThat(first.lines())
         .containsExactly(
             "installed "
-                + version.lines().getLast().replace(" Version:", "")
+                + version.lines().stream()
+                    .filter(line -> line.startsWith("Cairn "))
+                    .findFirst()
+                    .orElseThrow()
+                    .replace(" Version:", "")
                 + " in '/srv/.local/lib/cairn'",
             "add '/srv/.local/bin' to PATH, or start '/srv/.local/bin/cairn'");
     assertThat(again.lines()).isEqualTo(first.lines());

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.packaging;
+
+import io.cairn.packaging.Recipe.Format;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * Builds the directory {@code cairn} of a distribution, and its archive.
+ *
+ * <p>The runtime and the rest each have a file that lists their inputs. It is written last, and the
+ * work is skipped while it is current. The jars are never rewritten without the start-up cache,
+ * because the JVM accepts the cache only for jars of the same size and modification time.
+ */
+final class Assembly {
+  private static final String HOME = "cairn";
+  private static final String RUNTIME = "runtime";
+  private static final String CHECKSUMS = "SHA256SUMS";
+
+  /** Other files in the directory, such as a developer's data, are neither deleted nor archived. */
+  private static final List<String> CONTENTS =
+      List.of("LICENSE", "NOTICE", "bin", "install.sh", "lib", RUNTIME, "share");
+
+  private final Recipe recipe;
+  private final Path target;
+  private final Path home;
+  private final Programs programs;
+  private final Consumer<String> progress;
+
+  /** Prepares to build in the directory {@code target}. */
+  Assembly(Recipe recipe, Path target, Programs programs, Consumer<String> progress) {
+    this.recipe = recipe;
+    this.target = target.toAbsolutePath();
+    this.home = this.target.resolve(HOME);
+    this.programs = programs;
+    this.progress = progress;
+  }
+
+  /**
+   * Builds what is out of date.
+   *
+   * @return the warnings of the training run
+   */
+  List<String> run() throws IOException, InterruptedException {
+    RuntimeImage runtime = RuntimeImage.of(recipe);
+    Path stamp = target.resolve("cairn.inputs");
+    String inputs = inputs(runtime);
+    List<String> warnings = List.of();
+    if (holds(stamp, inputs) && isComplete()) {
+      progress.accept("The distribution is up to date");
+    } else {
+      Files.deleteIfExists(stamp);
+      writeFiles(runtime);
+      writeRuntime(runtime);
+      if (recipe.format() != Format.NONE) {
+        progress.accept("Recording the start-up cache");
+        warnings = StartupCache.record(home, recipe.trainingArguments(), programs);
+        progress.accept("Writing " + archive());
+        writeArchive();
+      }
+    }
+    Files.writeString(stamp, inputs);
+    return warnings;
+  }
+
+  private Path archive() {
+    return target.resolve(
+        "%s-%s-linux-%s.tar.%s"
+            .formatted(
+                recipe.name(),
+                recipe.project().version(),
+                recipe.architecture().label(),
+                recipe.format().name().toLowerCase(Locale.ROOT)));
+  }
+
+  private String inputs(RuntimeImage runtime) throws IOException {
+    List<Path> files = new ArrayList<>(FileTrees.list(recipe.packager()));
+    recipe.libraries().forEach(library -> files.add(library.jar()));
+    StringBuilder inputs = new StringBuilder(recipe + "\n" + runtime + "\n");
+    for (Path file : files) {
+      inputs.append(checksum(file, file.getFileName()));
+    }
+    return inputs.toString();
+  }
+
+  private boolean isComplete() {
+    return CONTENTS.stream().allMatch(name -> Files.exists(home.resolve(name)))
+        && (recipe.format() == Format.NONE || Files.exists(archive()));
+  }
+
+  private void writeFiles(RuntimeImage runtime) throws IOException {
+    progress.accept("Copying " + recipe.libraries().size() + " jars to " + home);
+    Files.deleteIfExists(home.resolve(CHECKSUMS));
+    for (String name : CONTENTS) {
+      if (!name.equals(RUNTIME)) {
+        FileTrees.delete(home.resolve(name));
+      }
+    }
+    Path lib = home.resolve("lib");
+    Scripts.write(recipe, home);
+    ClassPath.write(recipe.libraries(), recipe.architecture(), lib);
+    Sbom.write(recipe, runtime, lib, home.resolve("share/sbom.cdx.json"));
+    LicenseReport.write(recipe.libraries(), home.resolve("share/THIRD-PARTY.txt"));
+  }
+
+  private void writeRuntime(RuntimeImage runtime) throws IOException, InterruptedException {
+    Path stamp = target.resolve("cairn-runtime.inputs");
+    if (!holds(stamp, runtime.toString()) || !Files.exists(home.resolve(RUNTIME))) {
+      progress.accept("Linking the Java runtime " + runtime.version());
+      Files.deleteIfExists(stamp);
+      runtime.write(home.resolve(RUNTIME), programs);
+      Files.writeString(stamp, runtime.toString());
+    }
+  }
+
+  private void writeArchive() throws IOException, InterruptedException {
+    Path archive = archive();
+    List<String> tar =
+        new ArrayList<>(
+            List.of(
+                "tar",
+                "--create",
+                "--file=" + archive,
+                "--force-local",
+                "--use-compress-program=" + (recipe.format() == Format.XZ ? "xz -T0" : "gzip"),
+                "--owner=0",
+                "--group=0",
+                "--sort=name",
+                HOME + "/" + CHECKSUMS));
+    StringBuilder checksums = new StringBuilder();
+    for (String name : CONTENTS) {
+      tar.add(HOME + "/" + name);
+      for (Path file : FileTrees.list(home.resolve(name))) {
+        checksums.append(checksum(file, home.relativize(file)));
+      }
+    }
+    Files.writeString(home.resolve(CHECKSUMS), checksums);
+    programs.run("tar", new ProcessBuilder(tar).directory(target.toFile()));
+    Files.writeString(
+        target.resolve(archive.getFileName() + ".sha256"),
+        checksum(archive, archive.getFileName()));
+  }
+
+  /** Returns a line in the format of {@code sha256sum}. */
+  private static String checksum(Path file, Path name) throws IOException {
+    return FileTrees.sha256(file) + "  " + name + "\n";
+  }
+
+  private static boolean holds(Path file, String text) throws IOException {
+    return Files.exists(file) && Files.readString(file).equals(text);
+  }
+}

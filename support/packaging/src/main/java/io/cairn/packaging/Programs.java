@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.packaging;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the external programs of an {@link Assembly}. */
+interface Programs {
+  /** The time limit of one program. It only ends a program that hangs. */
+  int MINUTES_MAX = 15;
+
+  /**
+   * Runs a program to its end.
+   *
+   * @param purpose what error messages call the run
+   * @return the lines of its output
+   * @throws IOException with the output, if the program fails or hangs
+   */
+  List<String> run(String purpose, ProcessBuilder program) throws IOException, InterruptedException;
+
+  /** Implements {@link #run} with a child process. */
+  static List<String> execute(String purpose, ProcessBuilder program)
+      throws IOException, InterruptedException {
+    Path log = Files.createTempFile("cairn-packaging", ".log");
+    try {
+      Process process = program.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+      boolean exited;
+      try {
+        exited = process.waitFor(MINUTES_MAX, TimeUnit.MINUTES);
+      } finally {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+      }
+      String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+      if (!exited) {
+        throw new IOException(
+            "%s did not finish in %d minutes:%n%s".formatted(purpose, MINUTES_MAX, output));
+      }
+      if (process.exitValue() != 0) {
+        throw new IOException(
+            "%s failed with exit code %d:%n%s".formatted(purpose, process.exitValue(), output));
+      }
+      return output.lines().toList();
+    } finally {
+      Files.delete(log);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.packaging;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * All inputs of an {@link Assembly}.
+ *
+ * @param name the first part of the archive's file name
+ * @param libraries the class path in order, beginning with the project's own jar
+ * @param jdk the home directory of the JDK from which the runtime is made
+ * @param modules the JDK modules that the runtime has in addition to those that the server needs
+ * @param trainingArguments further options for the members of the training run
+ * @param packager the plugin's own jar, which holds the scripts
+ */
+record Recipe(
+    String name,
+    List<Library> libraries,
+    Path jdk,
+    Architecture architecture,
+    List<String> modules,
+    List<String> trainingArguments,
+    Format format,
+    Path packager) {
+
+  /** The compression of the archive. */
+  enum Format {
+    GZ,
+    XZ,
+    /** No archive is made, and no start-up cache either. */
+    NONE
+  }
+
+  Library project() {
+    return libraries.get(0);
+  }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.packaging;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The Java runtime of a distribution, which {@code jlink} makes from a JDK.
+ *
+ * @param version such as {@code 25.0.1+8}
+ */
+record RuntimeImage(Path jdk, String vendor, String version, SortedSet<String> modules) {
+  /** The options in {@code lib/*.options} are those of this Java release. */
+  private static final int FEATURE_RELEASE = 25;
+
+  /** The modules that the server, its own plugins and their libraries use. */
+  private static final List<String> REQUIRED =
+      List.of(
+          "java.naming",
+          "java.net.http",
+          "java.sql",
+          "jdk.management",
+          "jdk.naming.dns",
+          "jdk.net",
+          "jdk.unsupported");
+
+  /**
+   * The modules of the security providers that {@code java.security} lists. If one is missing, Java
+   * searches the class path for it, and initializes BouncyCastle's provider in the process.
+   */
+  private static final List<String> PROVIDERS =
+      List.of("java.smartcardio", "java.xml.crypto", "jdk.crypto.cryptoki", "jdk.security.jgss");
+
+  /** Describes the image for a recipe. Fails if the JDK is of another release. */
+  static RuntimeImage of(Recipe recipe) throws IOException {
+    Properties release = new Properties();
+    try (Reader in = Files.newBufferedReader(recipe.jdk().resolve("release"))) {
+      release.load(in);
+    }
+    String version =
+        release
+            .getProperty("JAVA_RUNTIME_VERSION", release.getProperty("JAVA_VERSION", "unknown"))
+            .replace("\"", "");
+    if (!version.matches(FEATURE_RELEASE + "(\\D.*)?")) {
+      throw new IOException(
+          "a distribution needs JDK %d, but '%s' is version %s; select a toolchain or set JAVA_HOME"
+              .formatted(FEATURE_RELEASE, recipe.jdk(), version));
+    }
+    SortedSet<String> modules = new TreeSet<>(REQUIRED);
+    modules.addAll(PROVIDERS);
+    modules.addAll(recipe.modules());
+    String vendor = release.getProperty("IMPLEMENTOR", "unknown").replace("\"", "");
+    return new RuntimeImage(recipe.jdk(), vendor, version, modules);
+  }
+
+  /** Replaces {@code directory} with the image. */
+  void write(Path directory, Programs programs) throws IOException, InterruptedException {
+    FileTrees.delete(directory);
+    programs.run(
+        "jlink",
+        new ProcessBuilder(
+            jdk.resolve("bin/jlink").toString(),
+            // A short-lived JVM is quicker without its optimizing compiler.
+            "-J-XX:TieredStopAtLevel=1",
+            "-J-XX:+UseSerialGC",
+            "--add-modules=" + String.join(",", modules),
+            "--no-header-files",
+            "--no-man-pages",
+            "--output=" + directory));
+  }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.packaging;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+
+/** Writes the files that are the same in every distribution, from the resources in {@code home}. */
+final class Scripts {
+  private static final List<String> FILES =
+      List.of(
+          "LICENSE",
+          "NOTICE",
+          "bin/cairn",
+          "bin/cairn-local-cluster",
+          "bin/cairnutl",
+          "install.sh",
+          "lib/java.options",
+          "lib/server.options",
+          "share/container/Containerfile",
+          "share/container/etcd",
+          "share/debian/build-package",
+          "share/debian/cairn.default",
+          "share/debian/cairn.service",
+          "share/debian/postinst",
+          "share/debian/postrm",
+          "share/debian/prerm");
+
+  private Scripts() {}
+
+  static void write(Recipe recipe, Path home) throws IOException {
+    for (String name : FILES) {
+      String text =
+          read(name)
+              .replace("@version@", recipe.project().version())
+              .replace("@architecture@", recipe.architecture().label());
+      Path file = home.resolve(name);
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, text);
+      String permissions = text.startsWith("#!") ? "rwxr-xr-x" : "rw-r--r--";
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+    }
+    // The container file copies this directory as the mount point of the data volume.
+    Files.createDirectories(home.resolve("share/container/data"));
+  }
+
+  private static String read(String name) throws IOException {
+    try (InputStream in = Scripts.class.getResourceAsStream("home/" + name)) {
+      if (in == null) {
+        throw new FileNotFoundException("the plugin's jar lacks the resource '" + name + "'");
+      }
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}

@@ -1,0 +1,154 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+#
+# Installs the folder in which it lies; --help says more. Needs nothing but the usual commands of a system.
+
+usage() {
+  cat <<'END'
+Usage: install.sh [--prefix DIRECTORY] [--uninstall]
+
+Installs Cairn from the unpacked archive into DIRECTORY/lib/cairn, with links to its programs in
+DIRECTORY/bin. An installed Cairn is replaced; plugins beside it stay.
+
+  --prefix DIRECTORY   /usr/local if it is left out; for ordinary users ~/.local
+  --uninstall          remove what was installed there; data directories stay
+END
+}
+
+fail() {
+  printf 'install.sh: %s\n' "$1" >&2
+  exit 1
+}
+
+prefix=
+action=install
+while [ $# -gt 0 ]; do
+  case $1 in
+    -h | -help | --help)
+      usage
+      exit
+      ;;
+    --prefix=*) prefix=${1#*=} ;;
+    --prefix)
+      [ $# -gt 1 ] || fail '--prefix needs a directory'
+      prefix=$2
+      shift
+      ;;
+    --uninstall) action=uninstall ;;
+    *)
+      usage >&2
+      exit 2
+      ;;
+  esac
+  shift
+done
+
+if [ -z "$prefix" ]; then
+  prefix=/usr/local
+  if [ "$(id -u)" -ne 0 ]; then
+    prefix=${HOME:?is not set; name a directory with --prefix}/.local
+  fi
+fi
+case $prefix in
+  /*) ;;
+  *) prefix=$(pwd)/$prefix ;;
+esac
+prefix=${prefix%/} # Shells complete names of folders with it.
+target=$prefix/lib/cairn
+new=$target.new
+old=$target.old
+programs='cairn cairn-local-cluster cairnutl'
+
+# Only a folder that this script or a package has filled is ever removed or replaced.
+is_cairn() {
+  [ -f "$1/SHA256SUMS" ] && [ -f "$1/lib/cairn.jar" ]
+}
+
+# Compares every file with its checksum, and says which are not what they were. In other languages the command
+# has another word for OK.
+verify() {
+  (cd "$1" && LC_ALL=C sha256sum -c SHA256SUMS 2>&1 | grep -v ': OK$')
+}
+
+remove_links() {
+  for program in $programs; do
+    if [ "$(readlink "$prefix/bin/$program")" = "../lib/cairn/bin/$program" ]; then
+      rm -f -- "$prefix/bin/$program" || exit 1
+    fi
+  done
+}
+
+if [ $action = uninstall ]; then
+  is_cairn "$target" || fail "there is no Cairn in '$target'"
+  remove_links
+  if [ -d "$target/plugins" ]; then
+    find "$target" -mindepth 1 -maxdepth 1 ! -name plugins -exec rm -rf -- {} + || exit 1
+    echo "removed Cairn from '$target', but for 'plugins'"
+  else
+    rm -rf -- "$target" || exit 1
+    echo "removed Cairn from '$target'"
+  fi
+  exit
+fi
+
+case $0 in
+  */*) source=${0%/*} ;;
+  *) source=. ;;
+esac
+source=$(CDPATH='' cd -P -- "$source" && pwd) || exit 1
+is_cairn "$source" || fail "run it in the folder of an unpacked archive; '$source' is none"
+[ "$source" != "$target" ] || fail "'$source' is what is installed"
+command -v sha256sum >/dev/null || fail "needs the command 'sha256sum' (Debian: coreutils)"
+# Killed between its last two steps, this script has left what was installed, with the plugins, beside its place.
+if [ ! -e "$target" ] && is_cairn "$old"; then
+  mv -- "$old" "$target" || exit 1
+fi
+if [ -e "$target" ] && ! is_cairn "$target" && [ "$(ls -A "$target")" != plugins ]; then
+  fail "'$target' holds something else; remove it, or choose another --prefix"
+fi
+for program in $programs; do
+  link=$prefix/bin/$program
+  if [ -e "$link" ] && [ "$(readlink "$link")" != "../lib/cairn/bin/$program" ]; then
+    fail "'$link' belongs to something else; remove it, or choose another --prefix"
+  fi
+done
+
+mkdir -p -- "$prefix/bin" "$prefix/lib" || exit 1
+rm -rf -- "$new" "$old" || exit 1
+trap 'rm -rf -- "$new"' EXIT
+trap 'exit 1' HUP INT TERM
+# With the times of the files, on which the runtime's cache depends.
+cp -pR -- "$source" "$new" || fail "cannot copy to '$new'"
+if [ "$(id -u)" -eq 0 ]; then
+  # Whoever has unpacked the archive must not be able to change what root has installed.
+  chown -R 0:0 "$new" || exit 1
+fi
+chmod -R u+rwX,go+rX,go-w "$new" || exit 1
+damaged=$(verify "$new")
+[ -z "$damaged" ] || fail "not installed, because files are damaged or missing; unpack the archive again:
+$damaged"
+"$new/bin/cairn" --help >/dev/null || fail 'not installed, because it does not run here'
+
+if [ -d "$target" ]; then
+  if [ -d "$target/plugins" ]; then
+    rm -rf -- "$new/plugins"
+    cp -pR -- "$target/plugins" "$new/plugins" || exit 1
+  fi
+  # Ended between these two steps, this script would leave no Cairn, and its next run none of the plugins.
+  trap '' HUP INT TERM
+  mv -- "$target" "$old" || exit 1
+fi
+if ! mv -- "$new" "$target"; then
+  [ ! -d "$old" ] || mv -- "$old" "$target"
+  exit 1
+fi
+rm -rf -- "$old"
+for program in $programs; do
+  ln -sf "../lib/cairn/bin/$program" "$prefix/bin/$program" || exit 1
+done
+
+echo "installed $("$target/bin/cairn" --version | sed -n 's/^Cairn Version:/Cairn/p') in '$target'"
+case :$PATH: in
+  *":$prefix/bin:"*) ;;
+  *) echo "add '$prefix/bin' to PATH, or start '$prefix/bin/cairn'" ;;
+esac

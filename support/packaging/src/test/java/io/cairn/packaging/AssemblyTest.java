@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.packaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.cairn.packaging.Library.License;
+import io.cairn.packaging.Recipe.Format;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real jlink and training run are covered by the default distribution and its tests. */
+final class AssemblyTest {
+  private static final String TRAINING = "the training run";
+
+  @TempDir Path scratch;
+
+  private final List<Library> libraries = new ArrayList<>();
+  private final List<String> runs = new ArrayList<>();
+  private boolean trainingFails;
+
+  @BeforeEach
+  void createProject() throws IOException {
+    installJdk("25.0.1+8");
+    Files.writeString(scratch.resolve("plugin.jar"), "plugin");
+    add("com.example", "store", "Store.class");
+  }
+
+  @Test
+  void jarsAreShippedAsPublished() throws Exception {
+    Library signed = add("org.example", "codec", "META-INF/KEY.SF", "darwin/libcodec.dylib");
+
+    assemble(Format.NONE);
+
+    assertThat(home("lib/codec-1.jar")).hasSameBinaryContentAs(signed.jar());
+    try (JarFile index = new JarFile(home("lib/cairn.jar").toFile())) {
+      assertThat(index.getManifest().getMainAttributes().getValue("Class-Path"))
+          .isEqualTo("store-1.jar codec-1.jar");
+    }
+  }
+
+  @Test
+  void knownJarKeepsOnlyTheNativeLibraryOfThisPlatform() throws Exception {
+    Library rocks =
+        add("org.rocksdb", "rocksdbjni", "Db.class", "librocksdbjni-linux64.so", "rocks.dll");
+
+    assemble(Format.NONE);
+
+    try (ZipFile jar = new ZipFile(home("lib/rocksdbjni-1.jar").toFile())) {
+      assertThat(jar.stream().map(ZipEntry::getName)).containsExactly("Db.class");
+    }
+    assertThat(FileTrees.list(home("lib/native")))
+        .containsExactly(home("lib/native/librocksdbjni-linux64.so"));
+    JsonObject component = sbom().getAsJsonArray("components").get(0).getAsJsonObject();
+    assertThat(component.get("hashes").toString())
+        .contains(FileTrees.sha256(home("lib/rocksdbjni-1.jar")));
+    assertThat(component.get("pedigree").toString()).contains(FileTrees.sha256(rocks.jar()));
+  }
+
+  @Test
+  void sbomAndReportNameLibrariesWithTheirLicences() throws Exception {
+    add("org.example", "codec", "META-INF/NOTICE.txt", "LicenseCheck.class");
+
+    assemble(Format.NONE);
+
+    assertThat(sbom().get("components").toString())
+        .contains("pkg:maven/org.example/codec@1", "\"id\":\"Apache-2.0\"", "25.0.1+8")
+        .doesNotContain("pedigree");
+    assertThat(sbom().getAsJsonArray("dependencies").get(0).toString())
+        .contains("\"dependsOn\":[\"pkg:maven/org.example/codec@1\",\"java-runtime\"]");
+    assertThat(home("share/THIRD-PARTY.txt"))
+        .content()
+        .contains("codec-1.jar (org.example:codec)", "content of META-INF/NOTICE.txt")
+        .doesNotContain("LicenseCheck");
+  }
+
+  @Test
+  void archiveMatchesItsChecksumsAndLeavesOutOtherFiles() throws Exception {
+    Files.createDirectories(home("default.etcd"));
+
+    assemble(Format.GZ);
+
+    String script =
+        "sha256sum -c *.sha256 && mkdir out && cd out && tar xf ../store-1-linux-amd64.tar.gz"
+            + " && cd cairn && sha256sum -c SHA256SUMS && test -x bin/cairn && ls";
+    ProcessBuilder check =
+        new ProcessBuilder("sh", "-c", script).directory(scratch.resolve("target").toFile());
+    assertThat(Programs.execute("the check", check))
+        .anyMatch(line -> line.startsWith("lib/cairn.aot"))
+        .doesNotContain("default.etcd");
+    assertThat(home("default.etcd")).isDirectory();
+  }
+
+  @Test
+  void nothingIsRedoneForJarsWithTheSameContent() throws Exception {
+    assemble(Format.GZ);
+    FileTime copied = Files.getLastModifiedTime(home("lib/store-1.jar"));
+    Files.setLastModifiedTime(libraries.get(0).jar(), FileTime.fromMillis(0));
+
+    assertThat(assemble(Format.GZ)).isEmpty();
+    assertThat(Files.getLastModifiedTime(home("lib/store-1.jar"))).isEqualTo(copied);
+  }
+
+  @Test
+  void eachChangeRedoesTheStepsThatDependOnIt() throws Exception {
+    Library removed = add("org.example", "codec", "Codec.class");
+    assertThat(assemble(Format.GZ)).containsExactly("jlink", TRAINING, "tar");
+
+    Files.copy(removed.jar(), libraries.get(0).jar(), StandardCopyOption.REPLACE_EXISTING);
+    assertThat(assemble(Format.GZ)).containsExactly(TRAINING, "tar");
+
+    installJdk("25.0.2+10");
+    assertThat(assemble(Format.GZ)).containsExactly("jlink", TRAINING, "tar");
+
+    libraries.remove(removed);
+    assertThat(assemble(Format.NONE)).isEmpty();
+    assertThat(home("lib/codec-1.jar")).doesNotExist();
+    assertThat(home("lib/cairn.aot")).doesNotExist();
+  }
+
+  @Test
+  void failedBuildIsNotTakenForCurrent() throws Exception {
+    assemble(Format.GZ);
+    Library added = add("org.example", "codec", "Codec.class");
+    trainingFails = true;
+    assertThatThrownBy(() -> assemble(Format.GZ)).hasMessageContainingAll("exit code 3", "no port");
+
+    libraries.remove(added);
+    trainingFails = false;
+
+    assertThat(assemble(Format.GZ)).containsExactly(TRAINING, "tar");
+  }
+
+  @Test
+  void twoJarsWithOneNameAreRefused() throws Exception {
+    add("org.example", "store", "Other.class");
+
+    assertThatThrownBy(() -> assemble(Format.NONE))
+        .hasMessageContainingAll("com.example:store", "org.example:store", "'store-1.jar'");
+  }
+
+  @Test
+  void anotherJavaReleaseIsRefused() throws Exception {
+    installJdk("17.0.15+6");
+
+    assertThatThrownBy(() -> assemble(Format.NONE)).hasMessageContainingAll("JDK 25", "17.0.15");
+  }
+
+  /** Returns the programs that have run. */
+  private List<String> assemble(Format format) throws Exception {
+    runs.clear();
+    Recipe recipe =
+        new Recipe(
+            "store",
+            libraries,
+            scratch,
+            Architecture.AMD64,
+            List.of(),
+            List.of(),
+            format,
+            scratch.resolve("plugin.jar"));
+    new Assembly(recipe, scratch.resolve("target"), this::run, message -> {}).run();
+    return runs;
+  }
+
+  private List<String> run(String purpose, ProcessBuilder program)
+      throws IOException, InterruptedException {
+    runs.add(purpose);
+    if (purpose.equals("jlink")) {
+      program.command("mkdir", home("runtime").toString());
+    } else if (purpose.equals(TRAINING)) {
+      program.command("sh", "-c", trainingFails ? "echo no port; exit 3" : "echo >cairn.aot");
+    }
+    return Programs.execute(purpose, program);
+  }
+
+  private void installJdk(String version) throws IOException {
+    Files.writeString(scratch.resolve("release"), "JAVA_RUNTIME_VERSION=\"" + version + "\"\n");
+  }
+
+  private Library add(String group, String artifact, String... entries) throws IOException {
+    Path jar = scratch.resolve(group + "." + artifact + ".jar");
+    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
+      for (String entry : entries) {
+        out.putNextEntry(new ZipEntry(entry));
+        out.write(("content of " + entry).getBytes(UTF_8));
+      }
+    }
+    List<License> licenses = List.of(new License("The Apache License, Version 2.0", ""));
+    String requiredBy = libraries.isEmpty() ? "" : libraries.get(0).key();
+    Library library = new Library(group, artifact, "1", "", jar, licenses, requiredBy);
+    libraries.add(library);
+    return library;
+  }
+
+  private JsonObject sbom() throws IOException {
+    return JsonParser.parseString(Files.readString(home("share/sbom.cdx.json"))).getAsJsonObject();
+  }
+
+  private Path home(String name) {
+    return scratch.resolve("target/cairn").resolve(name);
+  }
+}

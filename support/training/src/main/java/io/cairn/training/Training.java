@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.training;
+
+import io.cairn.distribution.Distribution;
+import io.cairn.distribution.EmbeddedServer;
+import io.cairn.distribution.Main;
+import io.cairn.distribution.StartException;
+import io.cairn.distribution.config.ConfigException;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.training.TrainingClient.Step;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Runs members under the most common requests while the JVM records classes and method profiles
+ * (JEP 514, JEP 515). It runs a cluster of three, then a single member, and then restarts that
+ * member. Steps for which the distribution has no plugin are left out.
+ */
+@SuppressWarnings({"SystemOut", "CatchAndPrintStackTrace"}) // The build shows the output.
+public final class Training {
+  private static final int MEMBERS = 3;
+
+  private final Set<Plugin> plugins = Distribution.installed().plugins();
+  private final List<String> options = new ArrayList<>();
+  private final ClientProcess client;
+
+  private Training(ClientProcess client) {
+    this.client = client;
+  }
+
+  /**
+   * Trains in the working directory and exits.
+   *
+   * @param arguments further options for every member
+   */
+  public static void main(String[] arguments) {
+    // Main first prepares the process as it does for a server, so that this is recorded as well.
+    Main.run(
+        List.of(arguments),
+        (_, _) -> {
+          System.exit(exitCode(List.of(arguments)));
+          throw new AssertionError("System.exit has returned");
+        });
+  }
+
+  private static int exitCode(List<String> options) {
+    try (ClientProcess client = ClientProcess.start()) {
+      new Training(client).run(options);
+      return 0;
+    } catch (Exception e) {
+      e.printStackTrace();
+      return 1;
+    }
+  }
+
+  private void run(List<String> given) throws Exception {
+    Optional<PluginDescriptor> backend =
+        plugins.stream()
+            .filter(plugin -> plugin.descriptor().kind() == Kind.STORAGE)
+            .min(
+                Comparator.comparing((Plugin plugin) -> !plugin.isPreferred())
+                    .thenComparing(plugin -> plugin.descriptor().name()))
+            .map(Plugin::descriptor);
+    backend.ifPresent(chosen -> options.add("--backend=" + chosen.name()));
+    options.addAll(given);
+    if (has(Kind.CONSENSUS, "raft")) {
+      runCluster();
+    } else if (!canStart()) {
+      return;
+    }
+    boolean durable = backend.filter(chosen -> chosen.offers(StorageBackend.DURABLE)).isPresent();
+    runSingle(durable ? List.of(Step.WRITES) : List.of(Step.WRITES, Step.READS));
+    if (durable) {
+      runSingle(List.of(Step.READS));
+    }
+  }
+
+  /** Another consensus engine may need a service that the build does not have. */
+  private boolean canStart() {
+    try {
+      start(List.of("--data-dir=probe")).close();
+      return true;
+    } catch (StartException | ConfigException e) {
+      System.out.println(
+          "training: the start-up cache covers only the start, because no member can run here ("
+              + e.getMessage()
+              + "); set trainingArguments to record requests too");
+      return false;
+    }
+  }
+
+  private void runSingle(List<Step> steps) throws Exception {
+    try (EmbeddedServer member = start(List.of("--data-dir=single"))) {
+      for (Step step : steps) {
+        client.run(step, List.of(member));
+      }
+      if (has(Kind.EXTENSION, "http")) {
+        client.run(Step.HTTP, List.of(member));
+      }
+    }
+  }
+
+  /** Covers replication, read rounds and forwarding, over mutual TLS as most clusters run. */
+  private void runCluster() throws Exception {
+    boolean tls = has(Kind.TLS, "tls");
+    if (tls) {
+      client.run(Step.CERTIFICATES, List.of());
+    }
+    List<String> peers = peerUrls(tls ? "https" : "http");
+    // No member is ready until a second one runs. The first failure ends the process.
+    CompletionService<EmbeddedServer> starts =
+        new ExecutorCompletionService<>(task -> Thread.ofPlatform().start(task));
+    for (int i = 0; i < MEMBERS; i++) {
+      List<String> member = new ArrayList<>(clusterOptions(i, peers));
+      member.addAll(tls ? TrainingTls.options() : List.of());
+      var _ = starts.submit(() -> start(member));
+    }
+    List<EmbeddedServer> members = new ArrayList<>();
+    while (members.size() < MEMBERS) {
+      members.add(starts.take().get());
+    }
+    client.run(Step.CLUSTER, members);
+    members.forEach(EmbeddedServer::close);
+  }
+
+  private static List<String> clusterOptions(int index, List<String> peers) {
+    return List.of(
+        "--name=m" + index,
+        "--data-dir=m" + index,
+        "--listen-peer-urls=" + peers.get(index),
+        "--initial-advertise-peer-urls=" + peers.get(index),
+        IntStream.range(0, MEMBERS)
+            .mapToObj(i -> "m" + i + "=" + peers.get(i))
+            .collect(Collectors.joining(",", "--initial-cluster=", "")));
+  }
+
+  /** Picks ports that are free now, because the members must know them before any is bound. */
+  private static List<String> peerUrls(String scheme) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      for (int i = 0; i < MEMBERS; i++) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.ofLiteral(Connections.HOST)));
+      }
+      return sockets.stream()
+          .map(socket -> scheme + "://" + Connections.HOST + ":" + socket.getLocalPort())
+          .toList();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  private boolean has(Kind kind, String name) {
+    return plugins.stream()
+        .map(Plugin::descriptor)
+        .anyMatch(plugin -> plugin.kind() == kind && plugin.name().equals(name));
+  }
+
+  private EmbeddedServer start(List<String> own) throws StartException {
+    return EmbeddedServer.start(
+        Stream.concat(options.stream(), own.stream()).toArray(String[]::new));
+  }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tls;
+
+import java.io.IOException;
+import java.security.Provider;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
+import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8DecryptorProviderBuilder;
+import org.bouncycastle.openssl.jcajce.JcePEMDecryptorProviderBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCSException;
+
+/**
+ * Decrypts private keys. This is a separate class so that only a member with an encrypted key loads
+ * BouncyCastle's provider.
+ */
+final class EncryptedKeys {
+  private EncryptedKeys() {}
+
+  /** Decrypts a {@link PEMEncryptedKeyPair} or a {@link PKCS8EncryptedPrivateKeyInfo}. */
+  static PrivateKeyInfo decrypt(Object encrypted, char[] secret) throws IOException {
+    // The JDK does not support all ciphers of openssl.
+    Provider ciphers = new BouncyCastleProvider();
+    try {
+      return encrypted instanceof PEMEncryptedKeyPair pair
+          ? pair.decryptKeyPair(
+                  new JcePEMDecryptorProviderBuilder().setProvider(ciphers).build(secret))
+              .getPrivateKeyInfo()
+          : ((PKCS8EncryptedPrivateKeyInfo) encrypted)
+              .decryptPrivateKeyInfo(
+                  new JceOpenSSLPKCS8DecryptorProviderBuilder().setProvider(ciphers).build(secret));
+    } catch (OperatorCreationException | PKCSException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+}
