@@ -82,6 +82,7 @@ final class RaftLoop {
   private final Limits limits;
   private final @Nullable CoreObserver observer;
 
+  private final SlowDiskWatch slowDisk = new SlowDiskWatch();
   private final ReadWaiters reads = new ReadWaiters();
   private final List<Input> inputs = new ArrayList<>();
   private final ProposalBatcher proposalBatcher = new ProposalBatcher();
@@ -245,6 +246,13 @@ final class RaftLoop {
         ticked.add(new Input.ReadsExpired(expired));
       }
       ticked.add(new Input.Tick());
+      if (slowDisk.tick(now) && core.successor() != 0) {
+        events.warn(
+            "transferring leadership, because this member's log is much slower than the others';"
+                + " check its disk",
+            field("to", Long.toHexString(core.successor())));
+        ticked.add(new Input.Transfer(core.successor()));
+      }
       inquiry.tick();
       if (inquiry.isOver()) {
         electionTickAdvance.tick(ticked);
@@ -383,6 +391,7 @@ final class RaftLoop {
     // Before sending any message after which another member could answer clients: see tryReadIndex.
     notifyStateMachine(statusPublisher.update(effects.role()));
     proposalBatcher.stepped(effects.role(), syncs.overlaps());
+    slowDisk.stepped(effects.role(), core.durableIndex(), time);
     logPipeline.soleMember(core.configuration().members().size() <= 1 && !syncs.overlaps());
     durableOutbox.send(effects.send());
     if (!effects.dropped().isEmpty()) {

@@ -13,6 +13,8 @@ import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualNetwork;
@@ -150,6 +152,7 @@ final class RaftCluster {
 
   /** A member through all its restarts. */
   final class Member {
+    long logDelayMillis;
     final long id;
     private final List<ConfigurationChange> founders;
     VirtualDisk disk = new VirtualDisk();
@@ -212,7 +215,7 @@ final class RaftCluster {
               options,
               RaftSizes.STANDARD.with(new WalOptions("member/wal", segmentBytes, 2), kept),
               disk,
-              now,
+              withSlowLog(now),
               world,
               world.newRng(),
               log,
@@ -231,6 +234,38 @@ final class RaftCluster {
       consensus = made;
       made.start(state);
       network.connectAll();
+    }
+
+    /** Delays the tasks of the log by {@link #logDelayMillis}. */
+    private Scheduler withSlowLog(Scheduler life) {
+      return new Scheduler() {
+        @Override
+        public Lane lane(String name) {
+          Lane lane = life.lane(name);
+          return !name.equals("log")
+              ? lane
+              : new Lane() {
+                @Override
+                public String name() {
+                  return name;
+                }
+
+                @Override
+                public void execute(Runnable task) {
+                  if (logDelayMillis == 0) {
+                    lane.execute(task);
+                  } else {
+                    life.after(logDelayMillis * 1_000_000, lane, task);
+                  }
+                }
+              };
+        }
+
+        @Override
+        public Cancellable after(long delayNanos, Lane lane, Runnable task) {
+          return life.after(delayNanos, lane, task);
+        }
+      };
     }
 
     boolean isRunning() {
