@@ -135,9 +135,8 @@ final class ConfigFileTest {
         .hasMessageContaining(
             "'client-transport-security' has no key 'cert-flie'; did you mean 'cert-file'?")
         .hasMessageContaining(
-            "there is no key 'peer-transport-securty'; did you mean"
-                + " 'peer-transport-security'?")
-        .hasMessageContaining("there is no key 'client-cert-aut'; did you mean 'client-cert-auth'?")
+            "unknown key 'peer-transport-securty'; did you mean" + " 'peer-transport-security'?")
+        .hasMessageContaining("unknown key 'client-cert-aut'; did you mean 'client-cert-auth'?")
         .hasMessageContaining("invalid value \"1h\" for 'heartbeat-interval'");
   }
 
