@@ -143,7 +143,7 @@ function down(member, state) {
     title: member.started ? `${member.name} is down` : `Member ${member.name} was added but has not started`,
     remedy: (member.started ? `It does not respond at ${member.urls.join(' or ')}. ` : '')
       + (spare === 0 ? 'The cluster works, but one more failure will stop it. ' : '')
-      + 'Start the member, or check its log and its network. If it is gone for good, remove it and add a replacement.',
+      + 'Start the member, or check its log and its network. Only if it is gone for good, remove it and add a replacement:',
     commands: [`etcdctl member remove ${hexId(member.id)}`],
   };
 }
