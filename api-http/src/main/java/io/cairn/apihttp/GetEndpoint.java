@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 /**
  * An endpoint that accepts only {@code GET}.
  *
- * @param answer writes the response, now or later
+ * @param respond writes the response, now or later
  */
-record GetEndpoint(Consumer<HttpResponder> answer) implements Endpoint {
+record GetEndpoint(Consumer<HttpResponder> respond) implements Endpoint {
   /** Restricts {@code endpoint}, which must ignore the body, to {@code GET}. */
   static Endpoint only(Endpoint endpoint) {
     return (request, response) ->
@@ -22,7 +22,7 @@ record GetEndpoint(Consumer<HttpResponder> answer) implements Endpoint {
   @Override
   public Exchange begin(HttpRequest request, HttpResponder response) {
     if (request.method().equals(HttpMethod.GET)) {
-      answer.accept(response);
+      respond.accept(response);
     } else {
       response.sendError(
           HttpResponseStatus.METHOD_NOT_ALLOWED,

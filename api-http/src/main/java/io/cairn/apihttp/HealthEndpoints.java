@@ -169,7 +169,7 @@ final class HealthEndpoints {
   private void health(List<String> excluded, boolean serializable, HttpResponder response) {
     GatewayServices services = startup.services();
     if (services == null) {
-      answer(serializable ? null : NO_LEADER, response);
+      respond(serializable ? null : NO_LEADER, response);
       return;
     }
     StoreService store = services.store();
@@ -188,10 +188,10 @@ final class HealthEndpoints {
                   .thenApply(failure -> failure == null ? null : "RANGE ERROR:" + failure);
             })
             .exceptionally(failure -> "RANGE ERROR:" + textOf(failure));
-    response.when(verdict, reason -> answer(reason, response));
+    response.when(verdict, reason -> respond(reason, response));
   }
 
-  private void answer(@Nullable String reason, HttpResponder response) {
+  private void respond(@Nullable String reason, HttpResponder response) {
     metrics.answered(reason == null);
     String body =
         "{\"health\":\"%s\",\"reason\":%s}"

@@ -127,14 +127,7 @@ final class HttpRouter {
     log.warn("rejecting HTTP request to prevent DNS rebinding attacks", field("host", host));
     response.sendError(
         HttpResponseStatus.MISDIRECTED_REQUEST,
-        """
-
-        Cairn received your request, but the Host header was unrecognized.
-
-        To serve it, start the member with this name among its hosts:
-        --host-whitelist "%s\"\
-        """
-            .formatted(host),
+        "cairn: this member does not serve the host '%s'; add the name to --host-whitelist to allow it".formatted(host),
         EmptyHttpHeaders.INSTANCE);
   }
 }

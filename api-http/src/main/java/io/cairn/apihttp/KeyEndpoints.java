@@ -189,11 +189,11 @@ final class KeyEndpoints {
     return Exchange.IGNORES_BODY;
   }
 
-  /** Makes one call, and passes its response to {@code answer}. */
+  /** Makes one call, and passes its response to {@code respond}. */
   private <T> Exchange run(
-      HttpRequest request, HttpResponder response, Start<T> start, Consumer<T> answer) {
+      HttpRequest request, HttpResponder response, Start<T> start, Consumer<T> respond) {
     StoreCalls calls = new StoreCalls(services, request, response);
-    response.when(start.begin(calls), answer);
+    response.when(start.begin(calls), respond);
     return new Exchange() {
       @Override
       public void body(ByteBuf part, boolean last) {

@@ -52,7 +52,7 @@ final class KeyWrite implements Exchange {
     value.write(bytes, 0, bytes.length);
     if (last) {
       memory.complete();
-      response.when(write(), this::answer);
+      response.when(write(), this::respond);
     } else {
       memory.grow(value.size(), value.size() + value.size() / 2L); // The buffer grows by 50%.
     }
@@ -95,7 +95,7 @@ final class KeyWrite implements Exchange {
             LeaseRevokeResponse.getDefaultInstance());
   }
 
-  private void answer(TxnResponse done) {
+  private void respond(TxnResponse done) {
     if (done.getSucceeded()) {
       response.send(
           HttpResponseStatus.NO_CONTENT,
