@@ -4,6 +4,21 @@ package io.cairn.apihttp;
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.HttpFrontend;
 import io.cairn.apigrpc.Startup;
+import io.cairn.apihttp.connection.Http2Request;
+import io.cairn.apihttp.connection.HttpConnectionHandler;
+import io.cairn.apihttp.console.ConsoleEndpoints;
+import io.cairn.apihttp.exchange.DeferredExchange;
+import io.cairn.apihttp.exchange.Endpoint;
+import io.cairn.apihttp.exchange.HttpRouter;
+import io.cairn.apihttp.exchange.JsonRenderer;
+import io.cairn.apihttp.exchange.OriginPolicy;
+import io.cairn.apihttp.gateway.Gateway;
+import io.cairn.apihttp.keys.KeyEndpoints;
+import io.cairn.apihttp.monitoring.HealthEndpoints;
+import io.cairn.apihttp.monitoring.InformationEndpoints;
+import io.cairn.apihttp.monitoring.LogLevelEndpoint;
+import io.cairn.apihttp.monitoring.MemberEndpoints;
+import io.cairn.apihttp.monitoring.MetricsEndpoint;
 import io.cairn.http2.HeaderField;
 import io.cairn.http2.Http2Stream;
 import io.cairn.spi.environment.EventLog;
@@ -82,7 +97,7 @@ public final class HttpApi implements HttpFrontend {
             new DeferredExchange(startup, response, () -> store.begin(request, response));
     return new Routed(
         new HttpRouter(
-            new OriginPolicy(settings),
+            new OriginPolicy(settings.origins(), settings.hosts()),
             log,
             List.of(
                 monitoring(startup),

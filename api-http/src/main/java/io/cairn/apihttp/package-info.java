@@ -3,10 +3,9 @@
  * The store over HTTP/1.1 and HTTP/2: etcd's JSON gateway, health checks and the endpoints that
  * tools use, on the addresses of the gRPC transport.
  *
- * <p>{@code HttpConnectionHandler} serves a connection of HTTP/1.1, and {@code Http2Request} a
- * stream of HTTP/2. Both pass requests to {@code HttpRouter}, whose endpoints know neither version.
- * {@code GatewayCall} is the endpoint for the routes of the API, and runs the same calls that gRPC
- * clients make. The routes come from the annotations in the {@code .proto} files.
+ * <p>{@code connection} reads requests and passes them to the router in {@code exchange}. The
+ * endpoints are in {@code gateway}, {@code keys}, {@code monitoring} and {@code console}, and do
+ * not know the version of HTTP.
  *
  * <p>This package leaves every decision to the store that the store can make. Start reading at
  * {@code HttpApi}.

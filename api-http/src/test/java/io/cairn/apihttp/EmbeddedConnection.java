@@ -3,6 +3,9 @@ package io.cairn.apihttp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cairn.apihttp.connection.HttpConnectionHandler;
+import io.cairn.apihttp.exchange.Endpoint;
+import io.cairn.apihttp.exchange.HttpRouter;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.spi.memory.ClientMemory;
 import io.netty.buffer.ByteBuf;
@@ -11,10 +14,10 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 
 /** An HTTP/1.1 connection without a socket, whose requests all go to one endpoint. */
-final class EmbeddedConnection implements AutoCloseable {
-  final RecordingLog log = new RecordingLog();
-  final ClientMemory memory = new ClientMemory(64 << 20, () -> 0, log);
-  final EmbeddedChannel channel =
+public final class EmbeddedConnection implements AutoCloseable {
+  public final RecordingLog log = new RecordingLog();
+  public final ClientMemory memory = new ClientMemory(64 << 20, () -> 0, log);
+  public final EmbeddedChannel channel =
       new EmbeddedChannel() {
         private boolean isRunning;
 
@@ -29,19 +32,19 @@ final class EmbeddedConnection implements AutoCloseable {
         }
       };
 
-  EmbeddedConnection(Endpoint endpoint) {
+  public EmbeddedConnection(Endpoint endpoint) {
     ConnectionMemory.open(channel, memory, 0);
     HttpRouter router = new HttpRouter(null, log, List.of(_ -> endpoint));
     HttpConnectionHandler.handlers(channel, router).forEach(channel.pipeline()::addLast);
   }
 
   /** Passes {@code bytes} on as one read of the socket. */
-  void send(String bytes) {
+  public void send(String bytes) {
     var _ = channel.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
   }
 
   /** Everything that has been written since the last call. */
-  String received() {
+  public String received() {
     channel.runPendingTasks();
     StringBuilder text = new StringBuilder();
     for (ByteBuf sent = channel.readOutbound(); sent != null; sent = channel.readOutbound()) {
@@ -52,7 +55,7 @@ final class EmbeddedConnection implements AutoCloseable {
   }
 
   /** Makes the connection behave as if its client did or did not read. */
-  void setWritable(boolean isWritable) {
+  public void setWritable(boolean isWritable) {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, isWritable);
     channel.runPendingTasks();
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Keeps the errors that are logged, each with its fields. */
-final class RecordingLog implements EventLog {
-  final List<String> errors = new CopyOnWriteArrayList<>();
+public final class RecordingLog implements EventLog {
+  public final List<String> errors = new CopyOnWriteArrayList<>();
 
   @Override
   public boolean writes(Level level) {

@@ -68,7 +68,8 @@ final class FuzzIT {
             new Target("support/http2", "http2.Http2FuzzTarget", 5_000, ""),
             new Target("support/http2", "http2.HpackFuzzTarget", 30_000, ""),
             new Target("api-grpc", "apigrpc.wire.RequestFuzzTarget", 20_000, ""),
-            new Target("api-http", "apihttp.JsonFuzzTarget", 20_000, "com.google.gson.stream.*"),
+            new Target(
+                "api-http", "apihttp.json.JsonFuzzTarget", 20_000, "com.google.gson.stream.*"),
             new Target("support/network-grpc", "networkgrpc.PeerFrameFuzzTarget", 30_000, ""),
             new Target("consensus-raft", "consensusraft.wire.RaftMessageFuzzTarget", 30_000, ""),
             new Target("kernel", "kernel.command.CommandFuzzTarget", 30_000, ""),

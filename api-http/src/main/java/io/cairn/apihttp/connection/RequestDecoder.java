@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.connection;
+
+import io.cairn.apihttp.exchange.HttpResponder;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.memory.MemoryCharge;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.util.AsciiString;
+import java.util.List;
+
+/** Netty's decoder of HTTP/1.1 requests, which also charges its buffers to the connection. */
+@OnLane("event loop of the connection")
+final class RequestDecoder extends HttpRequestDecoder {
+  /** The limit for all headers of a request together, as for gRPC. Tokens can be long. */
+  private static final int HEADER_BYTES_MAX = 64 * 1024;
+
+  /** The limit of the request line, which may contain a key. */
+  private static final int LINE_BYTES_MAX = 64 * 1024;
+
+  /** The limit on the number of headers. Short ones take forty times their length in memory. */
+  static final int FIELDS_MAX = 1000;
+
+  private final MemoryCharge charge;
+
+  /** The byte count and the header count of the incomplete head or trailers. */
+  private int headBytes;
+
+  private int fields;
+
+  /**
+   * The longest head so far. The decoder's line buffer never shrinks, and is at most twice this
+   * long.
+   */
+  private int headBytesMax;
+
+  RequestDecoder(MemoryCharge charge) {
+    // As in etcd, a bare line feed may end a line of the head. The lines of chunks remain strict,
+    // because proxies that disagree about them can be used to smuggle requests.
+    super(
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(LINE_BYTES_MAX)
+            .setMaxHeaderSize(HEADER_BYTES_MAX)
+            .setMaxChunkSize(HttpResponder.PIECE_BYTES)
+            .setStrictLineParsing(false));
+    this.charge = charge;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+    super.channelRead(context, bytes);
+    // An ordinary head is covered by the fixed cost of a connection, which can then count as idle.
+    int lineBuffer = headBytesMax > MemoryAccount.SPARE_BYTES ? 2 * headBytesMax : 0;
+    charge.set(
+        (long) internalBuffer().capacity()
+            + lineBuffer
+            + headBytes
+            + (long) fields * ServedRequest.FIELD_BYTES);
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
+      throws Exception {
+    int before = in.readableBytes();
+    super.decode(context, in, out);
+    headBytes += before - in.readableBytes();
+    for (int i = 0; i < out.size(); i++) {
+      if (out.get(i) instanceof HttpContent part) {
+        headBytes -= part.content().readableBytes();
+      }
+    }
+    // The decoder skips any number of empty lines before a request.
+    headBytes = Math.min(headBytes, LINE_BYTES_MAX + HEADER_BYTES_MAX);
+    headBytesMax = Math.max(headBytesMax, headBytes);
+    if (!out.isEmpty()) {
+      headBytes = 0;
+      fields = 0;
+    }
+  }
+
+  @Override
+  protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+    if (++fields > FIELDS_MAX) {
+      throw new TooLongHttpHeaderException("more than " + FIELDS_MAX + " headers");
+    }
+    return super.splitHeaderName(line, start, length);
+  }
+}

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Carries requests and responses over HTTP/1.1 ({@code HttpConnectionHandler}), HTTP/2 ({@code
+ * Http2Request}) and WebSockets. This package knows no endpoint.
+ */
+@NullMarked
+package io.cairn.apihttp.connection;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.exchange;
+
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apihttp.json.ResponseJson;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.grpc.Status;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+/**
+ * The error of a failed call, as HTTP clients receive it. It comes from the store or from this API.
+ *
+ * @param code the code that a gRPC client would get
+ * @param message the text, which clients compare
+ */
+public record ApiError(Status.Code code, String message) {
+  public static final ApiError UNKNOWN_PATH = new ApiError(Status.Code.NOT_FOUND, "Not Found");
+
+  public static final ApiError WRONG_METHOD =
+      new ApiError(Status.Code.UNIMPLEMENTED, "Method Not Allowed");
+
+  public static final ApiError TIMED_OUT =
+      new ApiError(Status.Code.DEADLINE_EXCEEDED, "context deadline exceeded");
+
+  public static final ApiError TOO_MANY_REQUESTS =
+      new ApiError(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
+
+  public static final ApiError BODY_TOO_LARGE =
+      new ApiError(
+          Status.Code.RESOURCE_EXHAUSTED, "the body is larger than --max-request-bytes permits");
+
+  public static final ApiError NO_MEMORY =
+      new ApiError(
+          Status.Code.UNAVAILABLE,
+          GatewayServices.textOf(new StoreException(new Reason.ClientMemoryExhausted())));
+
+  static final ApiError FOREIGN_ORIGIN =
+      new ApiError(
+          Status.Code.PERMISSION_DENIED,
+          "cairn: the request comes from a page of another origin; add the origin to --cors to"
+              + " allow it");
+
+  static final ApiError INTERNAL =
+      new ApiError(Status.Code.INTERNAL, "cairn: internal error; the member's log has the details");
+
+  /** The store's message for a request that is too large to be replicated. */
+  private static final String REQUEST_TOO_LARGE = "etcdserver: request is too large";
+
+  /** The start of gRPC's error for a message that exceeds the server's limit. */
+  private static final String MESSAGE_TOO_LARGE = "grpc: received message larger than max";
+
+  private static final HttpResponseStatus CANCELLED =
+      HttpResponseStatus.valueOf(499, "Client Closed Request");
+
+  /** The error for a call that a gRPC client would see end with {@code status}. */
+  public static ApiError of(Status status) {
+    String text = status.getDescription();
+    return new ApiError(status.getCode(), text == null ? "" : text);
+  }
+
+  /** The distribution does not have the service of {@code method}. */
+  public static ApiError unknownService(String method) {
+    return new ApiError(
+        Status.Code.UNIMPLEMENTED, "unknown service " + method.substring(0, method.indexOf('/')));
+  }
+
+  /** The request is not valid for its path. */
+  public static ApiError malformed(String why) {
+    return new ApiError(Status.Code.INVALID_ARGUMENT, why);
+  }
+
+  /** The response has more than {@code bytesMax} bytes. */
+  public static ApiError responseTooLarge(long bytes, int bytesMax) {
+    return new ApiError(
+        Status.Code.RESOURCE_EXHAUSTED,
+        "the response has %d bytes, and /kv sends at most %d; set a lower limit, or use /v3/kv/range"
+            .formatted(bytes, bytesMax));
+  }
+
+  /** Sends this error as a whole response of the gateway. */
+  public void send(HttpResponder response) {
+    send(response, json(false));
+  }
+
+  /** Sends a whole response with the status of this error and {@code json} as its body. */
+  public void send(HttpResponder response, String json) {
+    HttpHeaders more = new DefaultHttpHeaders();
+    if (code == Status.Code.UNAUTHENTICATED) {
+      more.set("WWW-Authenticate", message);
+    }
+    response.send(httpStatus(), HttpResponder.JSON, json, more);
+  }
+
+  /** Sends this error as a line of plain text, with the matching HTTP status. */
+  public void sendText(HttpResponder response) {
+    boolean tooLarge =
+        equals(BODY_TOO_LARGE)
+            || message.equals(REQUEST_TOO_LARGE)
+            || message.startsWith(MESSAGE_TOO_LARGE);
+    response.sendError(
+        tooLarge ? HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE : httpStatus(),
+        message,
+        EmptyHttpHeaders.INSTANCE);
+  }
+
+  /** The error as a JSON object; {@code isStreamed} selects the escaping that streams use. */
+  public String json(boolean isStreamed) {
+    return "{\"code\":"
+        + code.value()
+        + ",\"message\":"
+        + ResponseJson.quoted(message, isStreamed)
+        + "}";
+  }
+
+  /** The HTTP status for the gRPC code. */
+  HttpResponseStatus httpStatus() {
+    return switch (code) {
+      case OK -> HttpResponseStatus.OK;
+      case CANCELLED -> CANCELLED;
+      case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+      case DEADLINE_EXCEEDED -> HttpResponseStatus.GATEWAY_TIMEOUT;
+      case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+      case ALREADY_EXISTS, ABORTED -> HttpResponseStatus.CONFLICT;
+      case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+      case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+      case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+      case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+      case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+      case UNKNOWN, INTERNAL, DATA_LOSS -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+    };
+  }
+
+  /** Refuses a request. It is a response and not a bug, so it has no stack trace. */
+  public static final class Failure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    @SuppressWarnings("serial") // Exceptions are not serialized here.
+    private final ApiError error;
+
+    public Failure(ApiError error) {
+      super(error.message(), null, false, false);
+      this.error = error;
+    }
+
+    public ApiError error() {
+      return error;
+    }
+  }
+}

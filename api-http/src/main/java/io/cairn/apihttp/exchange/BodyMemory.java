@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.exchange;
+
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
+import io.grpc.Status;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory for the body of one request, which is charged to its connection.
+ *
+ * <p>As with gRPC, a large body is not read until its client has logged in and it is admitted, so
+ * that many large requests are served in turn and not refused. A client that then stops sending
+ * loses its reservation if other requests are queued.
+ */
+@OnLane("event loop of the connection")
+public final class BodyMemory {
+  private static final int SMALL_BYTES = 64 * 1024;
+
+  /** A body is in memory as it was received, and as an encoded request. */
+  private static final int COPIES = 2;
+
+  private final GatewayServices services;
+  private final HttpRequest request;
+  private final HttpResponder response;
+  private final Consumer<ApiError> refuse;
+  private final MemoryCharge charge;
+  private final long bytes;
+
+  /** The check of the client's login while it is in flight. */
+  private @Nullable CompletableFuture<Optional<Status>> login;
+
+  private GatewayServices.@Nullable Place place;
+  private @Nullable Future<?> nextCheck;
+  private int size;
+
+  /** The size at the last check; -1 if the body was waiting for admission then. */
+  private int sizeSeen;
+
+  /**
+   * The memory for the body of {@code request}.
+   *
+   * @param bytesMax the longest body that is accepted; a body of unknown length reserves this much
+   * @param refuse ends the request if there is no memory for it
+   */
+  public BodyMemory(
+      GatewayServices services,
+      HttpRequest request,
+      HttpResponder response,
+      int bytesMax,
+      Consumer<ApiError> refuse) {
+    this.services = services;
+    this.request = request;
+    this.response = response;
+    this.refuse = refuse;
+    this.charge = response.newCharge();
+    this.bytes = COPIES * Math.min(HttpUtil.getContentLength(request, (long) bytesMax), bytesMax);
+  }
+
+  /** {@code received} bytes have arrived and take {@code heldBytes} of memory. More will follow. */
+  public void grow(int received, long heldBytes) {
+    size = received;
+    if (!charge.trySet(heldBytes)) {
+      refuse.accept(ApiError.NO_MEMORY);
+      return;
+    }
+    if (received <= SMALL_BYTES || place != null || login != null) {
+      return;
+    }
+    CompletableFuture<Optional<Status>> checked =
+        services
+            .checkLogin(GatewayHeaders.metadataOf(request), response.attributes())
+            .toCompletableFuture();
+    if (checked.isDone()) {
+      admit(checked.resultNow());
+      return;
+    }
+    login = checked;
+    response.read(false);
+    var _ = checked.thenRun(() -> response.execute(this::loginChecked));
+  }
+
+  private void loginChecked() {
+    CompletableFuture<Optional<Status>> checked = login;
+    if (checked != null && checked.isDone()) {
+      login = null;
+      admit(checked.resultNow());
+    }
+  }
+
+  private void admit(Optional<Status> refusal) {
+    if (refusal.isPresent()) {
+      refuse.accept(ApiError.of(refusal.get()));
+      return;
+    }
+    place = services.reserve(bytes, () -> response.execute(() -> response.read(true)));
+    if (place == null) {
+      refuse.accept(ApiError.TOO_MANY_REQUESTS);
+      return;
+    }
+    response.read(place.isTaken());
+    checkLater();
+  }
+
+  /** Whether the body is waiting for admission, so that reading must stay paused. */
+  public boolean isAwaited() {
+    return login != null || (place != null && !place.isTaken());
+  }
+
+  private void checkLater() {
+    sizeSeen = isAwaited() ? -1 : size;
+    nextCheck =
+        response.schedule(this::check, TimeUnit.MILLISECONDS.toNanos(services.stalledMillis()));
+  }
+
+  private void check() {
+    if (size == sizeSeen && services.isMemoryAwaited()) {
+      refuse.accept(ApiError.TOO_MANY_REQUESTS);
+    } else {
+      checkLater();
+    }
+  }
+
+  /** The whole body has arrived. The caller now charges the request that it decodes from it. */
+  public void complete() {
+    charge.close();
+    login = null;
+    if (nextCheck != null) {
+      nextCheck.cancel(false);
+    }
+  }
+
+  /** Releases the charge and the reservation. */
+  public void release() {
+    complete();
+    GatewayServices.Place reserved = place;
+    if (reserved != null) {
+      place = null;
+      reserved.close();
+    }
+  }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.exchange;
+
+import io.netty.buffer.ByteBuf;
+
+/** One request in flight. All methods are called on the connection's event loop. */
+public interface Exchange {
+  /** A request whose body does not matter. */
+  Exchange IGNORES_BODY = (part, last) -> {};
+
+  /** Receives a part of the body. The caller still owns the buffer. */
+  void body(ByteBuf part, boolean last);
+
+  /**
+   * Whether the response waits for other clients, perhaps forever. Such a request is cancelled when
+   * the client closes its sending side, because nothing else would show that it has disconnected.
+   */
+  default boolean awaitsOthers() {
+    return false;
+  }
+
+  /** The socket accepts more output. */
+  default void writable() {}
+
+  /** The response has been written completely. */
+  default void completed() {}
+
+  /** The connection closed before the response was written completely. */
+  default void cancelled() {}
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.exchange;
+
+import io.cairn.apigrpc.GrpcTimeout;
+import io.grpc.Metadata;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Translates the headers of an HTTP request for the gRPC call that it represents. */
+public final class GatewayHeaders {
+  /** Marks calls of the gateway, as etcd's does. */
+  private static final Metadata.Key<String> ACCEPT = key("grpcgateway-accept");
+
+  private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+
+  /** The WebSocket subprotocol name after which browsers send a token. */
+  public static final String BEARER = "Bearer";
+
+  private static final String METADATA_PREFIX = "grpc-metadata-";
+
+  /**
+   * The metadata names that gRPC accepts, except those of binary values, which end in {@code -bin}.
+   */
+  private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+(?<!-bin)");
+
+  private GatewayHeaders() {}
+
+  private static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  /** The headers as the metadata of a call. */
+  public static Metadata metadataOf(HttpRequest request) {
+    HttpHeaders headers = request.headers();
+    Metadata metadata = new Metadata();
+    metadata.put(ACCEPT, headers.get(HttpHeaderNames.ACCEPT, "*/*"));
+    String authorization = headers.get(HttpHeaderNames.AUTHORIZATION, tokenOf(headers));
+    if (authorization != null) {
+      metadata.put(AUTHORIZATION, authorization);
+    }
+    for (Map.Entry<String, String> header : headers) {
+      String name = header.getKey().toLowerCase(Locale.ROOT);
+      if (name.startsWith(METADATA_PREFIX)) {
+        String plain = name.substring(METADATA_PREFIX.length());
+        if (NAME.matcher(plain).matches()) {
+          metadata.put(key(plain), header.getValue());
+        }
+      }
+    }
+    return metadata;
+  }
+
+  /** Browsers cannot set headers for a WebSocket, so they send the token as a subprotocol. */
+  private static @Nullable String tokenOf(HttpHeaders headers) {
+    String protocols = headers.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "");
+    return protocols.startsWith(BEARER + ",")
+        ? BEARER + " " + protocols.substring(BEARER.length() + 1).strip()
+        : null;
+  }
+
+  /**
+   * The timeout from {@code Grpc-Timeout} in nanoseconds; 0 for none. As in etcd, a timeout of zero
+   * is no timeout, and a negative one has passed already.
+   *
+   * @throws ApiError.Failure if the header is not a timeout
+   */
+  public static long timeoutNanosOf(HttpRequest request) {
+    String text = request.headers().get("Grpc-Timeout", "");
+    if (text.isEmpty()) {
+      return 0;
+    }
+    boolean isNegative = text.startsWith("-");
+    long nanos = GrpcTimeout.parseNanos(isNegative ? text.substring(1) : text);
+    if (nanos == GrpcTimeout.MALFORMED) {
+      throw new ApiError.Failure(ApiError.malformed("invalid grpc-timeout: " + text));
+    }
+    return isNegative ? Math.min(1, nanos) : nanos;
+  }
+}

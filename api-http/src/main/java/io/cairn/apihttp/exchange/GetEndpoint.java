@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.exchange;
+
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.function.Consumer;
+
+/**
+ * An endpoint that accepts only {@code GET}.
+ *
+ * @param respond writes the response, now or later
+ */
+public record GetEndpoint(Consumer<HttpResponder> respond) implements Endpoint {
+  /** Restricts {@code endpoint}, which must ignore the body, to {@code GET}. */
+  public static Endpoint only(Endpoint endpoint) {
+    return (request, response) ->
+        new GetEndpoint(_ -> endpoint.begin(request, response)).begin(request, response);
+  }
+
+  @Override
+  public Exchange begin(HttpRequest request, HttpResponder response) {
+    if (request.method().equals(HttpMethod.GET)) {
+      respond.accept(response);
+    } else {
+      response.sendError(
+          HttpResponseStatus.METHOD_NOT_ALLOWED,
+          "Method Not Allowed",
+          new DefaultHttpHeaders().set("Allow", "GET"));
+    }
+    return Exchange.IGNORES_BODY;
+  }
+}

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.exchange;
+
+import static io.cairn.spi.environment.EventLog.field;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.ResponseClient;
+import io.cairn.http2.ConnectionMemory;
+import io.cairn.http2.Http2Handler;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.StoreException;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.ssl.SslHandler;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the response to one request, whole or as a stream, in any version of HTTP.
+ *
+ * <p>Endpoints run all their code through {@link #guard}, {@link #execute}, {@link #schedule} or
+ * {@link #when}. An exception therefore always reaches the client, and the log if it is a bug.
+ */
+@OnLane("event loop of the connection")
+public final class HttpResponder implements ResponseClient {
+  public static final String JSON = "application/json";
+  public static final String TEXT = "text/plain; charset=utf-8";
+
+  /** The size of one write. The progress of a slow client is recorded after each piece. */
+  public static final int PIECE_BYTES = 64 * 1024;
+
+  private enum State {
+    PENDING,
+    STREAMING,
+    COMPLETE
+  }
+
+  private final Channel channel;
+  private final HttpRequest request;
+  private final HttpHeaders common;
+  private final EventLog log;
+  private final List<MemoryCharge> charges = new ArrayList<>(4);
+  private ResponseSink sink;
+  private State state = State.PENDING;
+  private boolean isWebSocket;
+
+  /**
+   * The response to {@code request}.
+   *
+   * @param common headers that every response has
+   */
+  public HttpResponder(
+      Channel channel, HttpRequest request, ResponseSink sink, HttpHeaders common, EventLog log) {
+    this.channel = channel;
+    this.request = request;
+    this.sink = sink;
+    this.common = common;
+    this.log = log;
+  }
+
+  /** Logs an exception of a connection, unless it only means that the client has disconnected. */
+  public static void report(EventLog log, Throwable failure) {
+    if (!Http2Handler.isOfNetwork(failure)) {
+      StringWriter trace = new StringWriter();
+      failure.printStackTrace(new PrintWriter(trace));
+      log.error("a request failed unexpectedly", field("error", trace.toString()));
+    }
+  }
+
+  boolean isEncrypted() {
+    return channel.pipeline().get(SslHandler.class) != null;
+  }
+
+  /** The attributes of the connection, for the calls of the API. */
+  public Attributes attributes() {
+    return Attributes.newBuilder()
+        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
+        .set(GatewayServices.memoryKey(), ConnectionMemory.of(channel))
+        .build();
+  }
+
+  public ByteBufAllocator allocator() {
+    return channel.alloc();
+  }
+
+  /** The current time of the clock that {@link #schedule} uses. */
+  public long nanos() {
+    return channel.eventLoop().ticker().nanoTime();
+  }
+
+  /** A charge on the connection's memory account, which is released when the request ends. */
+  public MemoryCharge newCharge() {
+    MemoryCharge charge = ConnectionMemory.of(channel).newCharge();
+    charges.add(charge);
+    return charge;
+  }
+
+  /** The request has ended, and nothing more is sent. */
+  public void release() {
+    state = State.COMPLETE;
+    charges.forEach(MemoryCharge::close);
+  }
+
+  /** Runs {@code action}, and ends the response with the error if it throws. */
+  public void guard(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
+  /** Runs {@code action} on the event loop later. Any thread may call this. */
+  public void execute(Runnable action) {
+    try {
+      channel.eventLoop().execute(() -> guard(action));
+    } catch (RejectedExecutionException stopped) {
+      // The server has stopped and closed the connection. The calling lane must not fail.
+    }
+  }
+
+  /** Runs {@code action} on the event loop after a delay, unless it is cancelled first. */
+  public Future<?> schedule(Runnable action, long delayNanos) {
+    return channel.eventLoop().schedule(() -> guard(action), delayNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Runs {@code respond} on the event loop with the result, or sends the reason for its failure.
+   */
+  public <T extends @Nullable Object> void when(CompletionStage<T> result, Consumer<T> respond) {
+    var _ =
+        result.whenComplete((value, failure) ->
+            execute(failure == null ? () -> respond.accept(value) : () -> fail(failure)));
+  }
+
+  private void fail(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof ApiError.Failure refusal && state != State.STREAMING) {
+      refusal.error().sendText(this);
+    } else if (cause instanceof StoreException refusal && state != State.STREAMING) {
+      ApiError.of(GatewayServices.statusOf(refusal)).sendText(this);
+    } else {
+      report(log, new IllegalStateException("cannot serve " + request.method(), cause));
+      if (state == State.PENDING) {
+        ApiError.INTERNAL.send(this);
+      } else {
+        cutOff(); // The client must not mistake what it has received for the whole response.
+      }
+    }
+  }
+
+  /** Pauses or resumes reading the request. Flow control then holds the client back. */
+  public void read(boolean on) {
+    if (state != State.COMPLETE) {
+      sink.read(on);
+    }
+  }
+
+  /** Whether the client accepts more output. Otherwise output accumulates in memory. */
+  public boolean isWritable() {
+    return state != State.COMPLETE && sink.isWritable();
+  }
+
+  /** Whether the client has been sent any part of the response. */
+  public boolean hasBegun() {
+    return state != State.PENDING;
+  }
+
+  /** Whether nothing will be added to the response. The client may not have read all of it. */
+  public boolean isComplete() {
+    return state == State.COMPLETE;
+  }
+
+  @Override
+  public long takenBytes() {
+    return sink.takenBytes();
+  }
+
+  @Override
+  public void cutOff() {
+    state = State.COMPLETE;
+    sink.cutOff();
+  }
+
+  /** Sends a whole response. */
+  public void send(HttpResponseStatus status, String contentType, String body) {
+    send(status, contentType, body, EmptyHttpHeaders.INSTANCE);
+  }
+
+  /** Sends a whole response with additional headers. */
+  public void send(HttpResponseStatus status, String contentType, String body, HttpHeaders more) {
+    send(status, contentType, body.getBytes(UTF_8), more);
+  }
+
+  public void send(HttpResponseStatus status, String contentType, byte[] body, HttpHeaders more) {
+    send(status, contentType, Unpooled.wrappedBuffer(body), more);
+  }
+
+  public void send(HttpResponseStatus status, String contentType, ByteBuf body, HttpHeaders more) {
+    if (state != State.PENDING) {
+      return;
+    }
+    HttpHeaders headers = headers(contentType, more);
+    if (!status.equals(HttpResponseStatus.NOT_MODIFIED)
+        && !status.equals(HttpResponseStatus.NO_CONTENT)) {
+      headers.set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
+    }
+    state = State.COMPLETE;
+    sink.send(
+        status, headers, request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : body);
+  }
+
+  /** Sends an error as etcd does: a line of text, which browsers must not interpret. */
+  public void sendError(HttpResponseStatus status, String text, HttpHeaders more) {
+    send(status, TEXT, text + "\n", more.copy().set("X-Content-Type-Options", "nosniff"));
+  }
+
+  /** Begins a response of unknown length, unless it has begun. */
+  public void beginStream(String contentType, HttpHeaders more) {
+    if (state == State.PENDING) {
+      HttpHeaders headers = headers(contentType, more);
+      state = State.STREAMING;
+      sink.begin(HttpResponseStatus.OK, headers);
+    }
+  }
+
+  /** Announces the length of the next message of a stream, which is written in several pieces. */
+  public void announce(long messageBytes) {
+    sink.announce(messageBytes);
+  }
+
+  /** Sends a piece of a stream, which must be a heap buffer. */
+  public void write(ByteBuf piece, boolean endsMessage) {
+    if (state == State.STREAMING) {
+      sink.write(piece, endsMessage);
+    }
+  }
+
+  public void endStream() {
+    if (state == State.STREAMING) {
+      state = State.COMPLETE;
+      sink.end();
+    }
+  }
+
+  /**
+   * Turns the connection into a WebSocket, which then carries the request's body and the response.
+   *
+   * @throws ApiError.Failure if the request does not allow it
+   */
+  public void openWebSocket(int frameBytesMax) {
+    sink = sink.upgrade(request, common, frameBytesMax);
+    isWebSocket = true;
+  }
+
+  boolean isWebSocket() {
+    return isWebSocket;
+  }
+
+  private HttpHeaders headers(String contentType, HttpHeaders more) {
+    HttpHeaders headers = new DefaultHttpHeaders().add(common).add(more);
+    return contentType.isEmpty() ? headers : headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
+  }
+}

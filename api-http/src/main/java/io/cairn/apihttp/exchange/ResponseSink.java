@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.exchange;
+
+import io.cairn.apigrpc.ResponseClient;
+import io.cairn.spi.environment.OnLane;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+/**
+ * Carries one response to its client: over HTTP/1.1, HTTP/2 or a WebSocket. It owns the buffers
+ * that it is given, and charges them to the connection until they are sent.
+ */
+@OnLane("event loop of the connection")
+public interface ResponseSink extends ResponseClient {
+  /** Sends a whole response. */
+  void send(HttpResponseStatus status, HttpHeaders headers, ByteBuf body);
+
+  /** Begins a response of unknown length. */
+  void begin(HttpResponseStatus status, HttpHeaders headers);
+
+  /** Announces the length of the next message, which is written in several pieces. */
+  default void announce(long messageBytes) {}
+
+  /** Sends a piece of a response that has begun. */
+  void write(ByteBuf piece, boolean endsMessage);
+
+  /** Ends a response that has begun. */
+  void end();
+
+  /** Whether the client accepts more output. Otherwise output accumulates in memory. */
+  boolean isWritable();
+
+  /** Pauses or resumes reading the request. Flow control then holds the client back. */
+  void read(boolean on);
+
+  /**
+   * Turns the connection into a WebSocket.
+   *
+   * @param headers are added to the response that accepts the request
+   * @return the sink of the WebSocket
+   * @throws ApiError.Failure if the request or the protocol does not allow it
+   */
+  default ResponseSink upgrade(HttpRequest request, HttpHeaders headers, int frameBytesMax) {
+    throw new ApiError.Failure(ApiError.malformed("a WebSocket needs HTTP/1.1"));
+  }
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.json;
+
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+
+/** The text of an encoded message, which is produced piece by piece as the client reads it. */
+@FunctionalInterface
+public interface MessageText {
+  /**
+   * Appends to {@code piece} until it has about {@link HttpResponder#PIECE_BYTES}.
+   *
+   * @return whether the text is complete
+   * @throws IOException if the message is malformed
+   */
+  boolean appendTo(ByteBuf piece) throws IOException;
+}

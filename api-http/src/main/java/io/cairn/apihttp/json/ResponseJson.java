@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.json;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates an encoded response message into JSON as etcd's gateway writes it.
+ *
+ * <p>Protobuf's JSON library needs the whole message as objects and produces the whole text at
+ * once. This class holds neither, so a response may have any length and depth. It relies on the
+ * order in which the server encodes: the elements of a repeated field are adjacent.
+ */
+public final class ResponseJson {
+  /** The text is produced in pieces of about this size. */
+  private static final int PIECE_BYTES = 64 * 1024;
+
+  /** The bytes that are encoded at a time; a multiple of three, so that no padding is needed. */
+  private static final int BASE64_BYTES = 3 * 4096;
+
+  private final boolean isStreamed;
+
+  /** The objects that have begun, innermost first. */
+  private final ArrayDeque<OpenObject> open = new ArrayDeque<>();
+
+  private boolean hasBegun;
+
+  /** The bytes of the current field that remain to be encoded. */
+  private int base64Left;
+
+  private static final class OpenObject {
+    final Descriptor type;
+    final int outerLimit;
+    @Nullable FieldDescriptor lastField;
+
+    OpenObject(Descriptor type, int outerLimit) {
+      this.type = type;
+      this.outerLimit = outerLimit;
+    }
+  }
+
+  /**
+   * The JSON of one message.
+   *
+   * @param isStreamed whether it is a line of a stream, which wraps it in an object
+   */
+  public ResponseJson(Descriptor type, boolean isStreamed) {
+    this.isStreamed = isStreamed;
+    open.push(new OpenObject(type, 0));
+  }
+
+  /**
+   * The text of the message's next fields. The text of the previous fields must be complete.
+   *
+   * @param isLast whether the message ends with them
+   */
+  public MessageText of(ByteBuffer fields, boolean isLast) {
+    CodedInputStream in = CodedInputStream.newInstance(fields);
+    return piece -> append(in, isLast, piece);
+  }
+
+  /**
+   * {@code text} as a JSON string.
+   *
+   * @param isStreamed whether to escape the characters of HTML too, as etcd does in streams only
+   */
+  public static String quoted(String text, boolean isStreamed) {
+    StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      int escape = "\"\\\b\f\n\r\t".indexOf(next);
+      if (escape >= 0) {
+        quoted.append('\\').append("\"\\bfnrt".charAt(escape));
+      } else if (next < ' ' || (isStreamed && "<>&\u2028\u2029".indexOf(next) >= 0)) {
+        quoted.append("\\u").append(HexFormat.of().toHexDigits(next));
+      } else {
+        quoted.append(next);
+      }
+    }
+    return quoted.append('"').toString();
+  }
+
+  private boolean append(CodedInputStream in, boolean isLast, ByteBuf out) throws IOException {
+    if (!hasBegun) {
+      hasBegun = true;
+      ascii(out, isStreamed ? "{\"result\":{" : "{");
+    }
+    while (out.readableBytes() < PIECE_BYTES) {
+      if (base64Left > 0) {
+        appendBase64(in, out);
+      } else if (!in.isAtEnd()) {
+        appendField(in, out);
+      } else if (open.size() > 1) {
+        in.popLimit(closeObject(out).outerLimit);
+      } else {
+        if (isLast) {
+          var _ = closeObject(out);
+          ascii(out, isStreamed ? "}\n" : "");
+        }
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void appendField(CodedInputStream in, ByteBuf out) throws IOException {
+    int tag = in.readTag();
+    FieldDescriptor field =
+        open.element().type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+    if (field == null) {
+      var _ = in.skipField(tag);
+      return;
+    }
+    long number = in.readRawVarint64(); // The value, or its length.
+    if (number == 0 && !field.hasPresence() && !field.isRepeated()) {
+      return;
+    }
+    appendName(field, out);
+    switch (field.getType()) {
+      case MESSAGE -> {
+        open.push(new OpenObject(field.getMessageType(), in.pushLimit((int) number)));
+        out.writeByte('{');
+      }
+      case BYTES -> {
+        out.writeByte('"');
+        base64Left = (int) number;
+        appendBase64(in, out);
+      }
+      case STRING ->
+          out.writeCharSequence(
+              quoted(new String(in.readRawBytes((int) number), UTF_8), isStreamed), UTF_8);
+      case BOOL -> ascii(out, String.valueOf(number != 0));
+      case ENUM -> {
+        EnumValueDescriptor value = field.getEnumType().findValueByNumber((int) number);
+        ascii(out, value == null ? String.valueOf((int) number) : '"' + value.getName() + '"');
+      }
+      case INT32 -> ascii(out, String.valueOf((int) number));
+      case UINT32 -> ascii(out, Integer.toUnsignedString((int) number));
+      case INT64 -> ascii(out, "\"" + number + '"');
+      case UINT64 -> ascii(out, '"' + Long.toUnsignedString(number) + '"');
+      default -> throw new IllegalStateException("unsupported type of " + field.getFullName());
+    }
+  }
+
+  /** Appends what precedes a value: its name, or the comma after the previous element. */
+  private void appendName(FieldDescriptor field, ByteBuf out) {
+    OpenObject object = open.element();
+    FieldDescriptor last = object.lastField;
+    object.lastField = field;
+    if (field.equals(last) && field.isRepeated()) {
+      out.writeByte(',');
+      return;
+    }
+    if (last != null) {
+      ascii(out, last.isRepeated() ? "]," : ",");
+    }
+    out.writeByte('"');
+    ascii(out, field.getName());
+    ascii(out, field.isRepeated() ? "\":[" : "\":");
+  }
+
+  private void appendBase64(CodedInputStream in, ByteBuf out) throws IOException {
+    int count = Math.min(base64Left, BASE64_BYTES);
+    out.writeBytes(Base64.getEncoder().encode(in.readRawBytes(count)));
+    base64Left -= count;
+    if (base64Left == 0) {
+      out.writeByte('"');
+    }
+  }
+
+  private OpenObject closeObject(ByteBuf out) {
+    OpenObject object = open.pop();
+    ascii(out, object.lastField != null && object.lastField.isRepeated() ? "]}" : "}");
+    return object;
+  }
+
+  private static void ascii(ByteBuf out, String text) {
+    out.writeCharSequence(text, US_ASCII);
+  }
+}

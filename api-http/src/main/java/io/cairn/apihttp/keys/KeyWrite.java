@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.keys;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apihttp.exchange.ApiError;
+import io.cairn.apihttp.exchange.BodyMemory;
+import io.cairn.apihttp.exchange.Exchange;
+import io.cairn.apihttp.exchange.HttpResponder;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantResponse;
+import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseRevokeResponse;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.RequestOp;
+import io.cairn.apiprotos.etcdserverpb.TxnResponse;
+import io.cairn.spi.environment.OnLane;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.concurrent.CompletableFuture;
+
+/** Sets a key to the body of a {@code PUT}, for a limited time if the query says {@code ttl}. */
+@OnLane("event loop of the connection")
+final class KeyWrite implements Exchange {
+  private final StoreCalls calls;
+  private final ByteString key;
+  private final HttpRequest request;
+  private final HttpResponder response;
+  private final long ttlSeconds;
+  private final int bytesMax;
+  private final BodyMemory memory;
+  private ByteString.Output value = ByteString.newOutput();
+
+  KeyWrite(GatewayServices services, ByteString key, HttpRequest request, HttpResponder response) {
+    this.calls = new StoreCalls(services, request, response);
+    this.key = key;
+    this.request = request;
+    this.response = response;
+    this.ttlSeconds = KeyQuery.ttlSeconds(request);
+    KeyConditions.check(request);
+    this.bytesMax = services.messageBytesMax();
+    this.memory =
+        new BodyMemory(services, request, response, bytesMax, error -> error.sendText(response));
+  }
+
+  @Override
+  public void body(ByteBuf part, boolean last) {
+    if (value.size() + part.readableBytes() > bytesMax) {
+      throw new ApiError.Failure(ApiError.BODY_TOO_LARGE);
+    }
+    byte[] bytes = new byte[part.readableBytes()];
+    part.readBytes(bytes);
+    value.write(bytes, 0, bytes.length);
+    if (last) {
+      memory.complete();
+      response.when(write(), this::respond);
+    } else {
+      memory.grow(value.size(), value.size() + value.size() / 2L); // The buffer grows by 50%.
+    }
+  }
+
+  private CompletableFuture<TxnResponse> write() {
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setValue(value.toByteString());
+    value = ByteString.newOutput();
+    if (ttlSeconds == 0) {
+      return put(put);
+    }
+    return calls
+        .call(
+            "etcdserverpb.Lease/LeaseGrant",
+            LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build(),
+            LeaseGrantResponse.getDefaultInstance())
+        .thenCompose(lease ->
+            put(put.setLease(lease.getID()))
+                .whenComplete((done, failure) -> {
+                  if (failure != null || !done.getSucceeded()) {
+                    revoke(lease.getID());
+                  }
+                }));
+  }
+
+  private CompletableFuture<TxnResponse> put(PutRequest.Builder put) {
+    RequestOp change = RequestOp.newBuilder().setRequestPut(put).build();
+    return calls.call(
+        "etcdserverpb.KV/Txn",
+        KeyConditions.guard(request, key, change),
+        TxnResponse.getDefaultInstance());
+  }
+
+  /** Revokes a lease that has no key. If that fails, the lease expires by itself. */
+  private void revoke(long lease) {
+    var _ =
+        calls.call(
+            "etcdserverpb.Lease/LeaseRevoke",
+            LeaseRevokeRequest.newBuilder().setID(lease).build(),
+            LeaseRevokeResponse.getDefaultInstance());
+  }
+
+  private void respond(TxnResponse done) {
+    if (done.getSucceeded()) {
+      response.send(
+          HttpResponseStatus.NO_CONTENT,
+          "",
+          new byte[0],
+          new DefaultHttpHeaders()
+              .set(HttpHeaderNames.ETAG, KeyConditions.tag(done.getHeader().getRevision())));
+    } else {
+      KeyEndpoints.conditionFailed(response, done);
+    }
+  }
+
+  @Override
+  public void completed() {
+    memory.release();
+    calls.complete();
+  }
+
+  @Override
+  public void cancelled() {
+    memory.release();
+    calls.cancel();
+  }
+}

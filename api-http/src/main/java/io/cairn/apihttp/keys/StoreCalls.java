@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.keys;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.ResponseClient;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.apihttp.exchange.ApiError;
+import io.cairn.apihttp.exchange.GatewayHeaders;
+import io.cairn.apihttp.exchange.HttpResponder;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Bytes;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The API calls that one HTTP request makes on behalf of its client. Each has one request and one
+ * response.
+ */
+@OnLane("event loop of the connection")
+final class StoreCalls {
+  /**
+   * The limit of a response, which is in memory several times here: encoded, parsed, and as text.
+   */
+  private static final int RESPONSE_BYTES_MAX = 8 << 20;
+
+  private final GatewayServices services;
+  private final MemoryCharge requestCharge;
+  private final Metadata metadata;
+  private final Attributes attributes;
+  private final HttpResponder response;
+  private final Set<Call<?>> running = new LinkedHashSet<>();
+
+  /** Calls whose results may still be in memory, as a part of the response. */
+  private final List<Call<?>> answered = new ArrayList<>();
+
+  private boolean completed;
+
+  StoreCalls(GatewayServices services, HttpRequest request, HttpResponder response) {
+    this.services = services;
+    this.response = response;
+    this.requestCharge = response.newCharge();
+    this.metadata = GatewayHeaders.metadataOf(request);
+    this.attributes = response.attributes();
+  }
+
+  /**
+   * The limit is at least the largest request, so that every value that can be written can be read.
+   */
+  private int responseBytesMax() {
+    return Math.max(RESPONSE_BYTES_MAX, services.messageBytesMax());
+  }
+
+  /**
+   * Makes a call.
+   *
+   * @param method its full name
+   * @param response any message of the response's type
+   * @return the response, or an {@link ApiError.Failure}; completed on the event loop
+   */
+  <T extends Message> CompletableFuture<T> call(String method, Message request, T response) {
+    ServerMethodDefinition<Bytes, Reply> definition = services.methodWithWholeResponse(method);
+    if (definition == null) {
+      throw new IllegalArgumentException("no method '" + method + "'");
+    }
+    // A lease is revoked after its request may have ended, and then nothing would free the charge.
+    if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
+      return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
+    }
+    Call<T> call = new Call<>(definition, response);
+    running.add(call);
+    call.start(Bytes.of(request.toByteArray()), metadata);
+    return call.result;
+  }
+
+  /** The response has been written: no result is in memory any more. */
+  void complete() {
+    completed = true;
+    answered.forEach(call -> call.listener.onComplete());
+    answered.clear();
+  }
+
+  /** The client has disconnected: cancels the calls in flight. */
+  void cancel() {
+    List.copyOf(running).forEach(Call::cancel);
+    complete();
+  }
+
+  private final class Call<T extends Message> extends ServerCall<Bytes, Reply>
+      implements ResponseClient {
+    private final ServerMethodDefinition<Bytes, Reply> definition;
+    private final T prototype;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private Listener<Bytes> listener = new Listener<>() {};
+    private T answer;
+    private @Nullable ApiError tooLarge;
+    private boolean cancelled;
+
+    private Call(ServerMethodDefinition<Bytes, Reply> definition, T prototype) {
+      this.definition = definition;
+      this.prototype = prototype;
+      this.answer = prototype;
+    }
+
+    private void start(Bytes request, Metadata metadata) {
+      listener = GatewayServices.begin(definition, this, metadata);
+      listener.onMessage(request);
+      listener.onHalfClose();
+    }
+
+    private void cancel() {
+      cancelled = true;
+      running.remove(this);
+      listener.onCancel();
+    }
+
+    @Override
+    public void request(int count) {
+      // The one request is delivered in any case.
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+      // The headers contain nothing for the client.
+    }
+
+    @Override
+    public void sendMessage(Reply message) {
+      if (message.size() > responseBytesMax()) {
+        tooLarge = ApiError.responseTooLarge(message.size(), responseBytesMax());
+        return;
+      }
+      try {
+        @SuppressWarnings("unchecked") // A message's parser makes messages of its own type.
+        T parsed = (T) prototype.getParserForType().parseFrom(message.toByteArray());
+        answer = parsed;
+      } catch (InvalidProtocolBufferException e) {
+        throw new IllegalStateException("the store sent a malformed response", e);
+      }
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (running.remove(this)) {
+        if (completed) {
+          listener.onComplete();
+        } else {
+          answered.add(this);
+        }
+        if (tooLarge != null) {
+          result.completeExceptionally(new ApiError.Failure(tooLarge));
+        } else if (status.isOk()) {
+          result.complete(answer);
+        } else {
+          result.completeExceptionally(new ApiError.Failure(ApiError.of(status)));
+        }
+      }
+    }
+
+    @Override
+    public boolean isReady() {
+      return running.contains(this);
+    }
+
+    @Override
+    public long takenBytes() {
+      return response.takenBytes();
+    }
+
+    @Override
+    public void cutOff() {
+      response.cutOff();
+    }
+
+    @Override
+    public Attributes getAttributes() {
+      return attributes;
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return cancelled;
+    }
+
+    @Override
+    public MethodDescriptor<Bytes, Reply> getMethodDescriptor() {
+      return definition.getMethodDescriptor();
+    }
+  }
+}

@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apihttp.monitoring;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.Startup;
+import io.cairn.apihttp.exchange.Endpoint;
+import io.cairn.apihttp.exchange.GetEndpoint;
+import io.cairn.apihttp.exchange.HttpResponder;
+import io.cairn.apihttp.json.ResponseJson;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.store.Alarm;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.MaintenanceService;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.StoreService;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. Each
+ * check of a probe also has its own path.
+ *
+ * <p>A check sends the store an ordinary request, without credentials. It passes with null, or
+ * fails with the reason that the response names.
+ *
+ * <p>A member that is starting is alive and not ready. It may be recovering or waiting for a
+ * majority, and a restart would help with neither.
+ */
+public final class HealthEndpoints {
+  private static final HttpHeaders NO_SNIFFING =
+      new DefaultHttpHeaders().set("X-Content-Type-Options", "nosniff");
+
+  private static final String STARTING = "the member is starting";
+  private static final String NO_LEADER = "RAFT NO LEADER";
+
+  private final Startup startup;
+  private final PluginRegistry plugins;
+  private final HealthMetrics metrics;
+  private final EventLog log;
+  private final Map<String, Check> live = new LinkedHashMap<>();
+  private final Map<String, Check> ready = new LinkedHashMap<>();
+
+  /** Completes with null, or with the reason for the failure. */
+  private interface Check {
+    CompletionStage<@Nullable String> run(StoreService store);
+  }
+
+  public HealthEndpoints(
+      Startup startup, PluginRegistry plugins, HealthMetrics metrics, EventLog log) {
+    this.metrics = metrics;
+    this.startup = startup;
+    this.plugins = plugins;
+    this.log = log;
+    live.put("serializable_read", store -> read(store, true));
+    ready.put("data_corruption", HealthEndpoints::corruption);
+    ready.put("serializable_read", store -> read(store, true));
+    ready.put("linearizable_read", store -> read(store, false));
+    ready.put("non_learner", HealthEndpoints::learner);
+  }
+
+  public @Nullable Endpoint endpoint(QueryStringDecoder uri) {
+    String path = uri.rawPath();
+    Map<String, List<String>> parameters = uri.parameters();
+    List<String> excluded = parameters.getOrDefault("exclude", List.of());
+    if (path.equals("/health")) {
+      boolean serializable = parameters.getOrDefault("serializable", List.of()).contains("true");
+      return new GetEndpoint(response -> health(excluded, serializable, response));
+    }
+    boolean verbose = parameters.containsKey("verbose");
+    return path.startsWith("/readyz")
+        ? probe("/readyz", path, readiness(), excluded, verbose)
+        : probe("/livez", path, live, excluded, verbose);
+  }
+
+  /** The checks of the store, followed by those of plugins. A warning does not fail a check. */
+  private Map<String, Check> readiness() {
+    Map<String, Check> checks = new LinkedHashMap<>(ready);
+    plugins
+        .health()
+        .forEach((name, problems) -> {
+          String failures =
+              problems.stream()
+                  .filter(problem -> problem.severity() == HealthCheck.Severity.FAILURE)
+                  .map(problem -> problem.what() + " " + problem.remedy())
+                  .collect(Collectors.joining(" "))
+                  .replace('\n', ' ');
+          checks.putIfAbsent(name, _ -> done(failures.isEmpty() ? null : failures));
+        });
+    return checks;
+  }
+
+  private @Nullable Endpoint probe(
+      String root, String path, Map<String, Check> checks, List<String> excluded, boolean verbose) {
+    if (path.equals(root)) {
+      Map<String, Check> chosen = new LinkedHashMap<>(checks);
+      excluded.forEach(chosen::remove);
+      return new GetEndpoint(response -> run(path, chosen, verbose, response));
+    }
+    Check one = path.startsWith(root + "/") ? checks.get(path.substring(root.length() + 1)) : null;
+    if (one == null) {
+      return null;
+    }
+    Map<String, Check> alone = Map.of(path.substring(root.length() + 1), one);
+    return new GetEndpoint(response -> run(path, alone, verbose, response));
+  }
+
+  private void run(
+      String path, Map<String, Check> checks, boolean verbose, HttpResponder response) {
+    Map<String, CompletableFuture<@Nullable String>> running = new LinkedHashMap<>();
+    GatewayServices services = startup.services();
+    String whileStarting = path.startsWith("/livez") ? null : STARTING;
+    checks.forEach((name, check) ->
+        running.put(
+            name,
+            (services == null ? done(whileStarting) : check.run(services.store()))
+                .toCompletableFuture()));
+    response.when(
+        CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new)),
+        _ -> report(path, running, verbose, response));
+  }
+
+  private void report(
+      String path,
+      Map<String, CompletableFuture<@Nullable String>> results,
+      boolean verbose,
+      HttpResponder response) {
+    StringBuilder lines = new StringBuilder();
+    boolean healthy = true;
+    for (Map.Entry<String, CompletableFuture<@Nullable String>> result : results.entrySet()) {
+      String failure = result.getValue().join();
+      healthy &= failure == null;
+      metrics.checked(path, result.getKey(), failure == null);
+      lines
+          .append(failure == null ? "[+]" : "[-]")
+          .append(result.getKey())
+          .append(failure == null ? " ok\n" : " failed: " + failure + "\n");
+    }
+    if (healthy) {
+      response.send(
+          HttpResponseStatus.OK,
+          HttpResponder.TEXT,
+          verbose ? lines + "ok\n" : "ok\n",
+          NO_SNIFFING);
+    } else {
+      log.error(
+          "Health check error",
+          field("path", path),
+          field("reason", lines.toString().strip()),
+          field("status-code", "503"));
+      response.sendError(
+          HttpResponseStatus.SERVICE_UNAVAILABLE, lines.toString(), EmptyHttpHeaders.INSTANCE);
+    }
+  }
+
+  /**
+   * Checks alarms, then the leader, then a read. The first failure is the reason in the response.
+   */
+  private void health(List<String> excluded, boolean serializable, HttpResponder response) {
+    GatewayServices services = startup.services();
+    if (services == null) {
+      respond(serializable ? null : NO_LEADER, response);
+      return;
+    }
+    StoreService store = services.store();
+    var verdict =
+        status(store)
+            .thenCompose(status -> {
+              for (Alarm alarm : status.alarms()) {
+                if (!excluded.contains(alarm.kind().name())) {
+                  return done("ALARM " + alarm.kind().name());
+                }
+              }
+              if (!serializable && status.leader() == 0) {
+                return done(NO_LEADER);
+              }
+              return read(store, serializable)
+                  .thenApply(failure -> failure == null ? null : "RANGE ERROR:" + failure);
+            })
+            .exceptionally(failure -> "RANGE ERROR:" + textOf(failure));
+    response.when(verdict, reason -> respond(reason, response));
+  }
+
+  private void respond(@Nullable String reason, HttpResponder response) {
+    metrics.answered(reason == null);
+    String body =
+        "{\"health\":\"%s\",\"reason\":%s}"
+            .formatted(reason == null, ResponseJson.quoted(reason == null ? "" : reason, true));
+    if (reason == null) {
+      response.send(HttpResponseStatus.OK, HttpResponder.TEXT, body);
+    } else {
+      log.warn("/health error", field("output", body), field("status-code", "503"));
+      response.sendError(HttpResponseStatus.SERVICE_UNAVAILABLE, body, EmptyHttpHeaders.INSTANCE);
+    }
+  }
+
+  private static CompletionStage<MaintenanceService.Status> status(StoreService store) {
+    return store.maintenance().status(Caller.LOCAL);
+  }
+
+  private static CompletionStage<@Nullable String> corruption(StoreService store) {
+    return passes(
+        status(store),
+        status ->
+            status.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)
+                ? "alarm activated: CORRUPT"
+                : null);
+  }
+
+  private static CompletionStage<@Nullable String> learner(StoreService store) {
+    return passes(status(store), status -> status.learner() ? "not supported for learner" : null);
+  }
+
+  private static CompletionStage<@Nullable String> read(StoreService store, boolean serializable) {
+    RangeRequest first =
+        new RangeRequest(
+            KeyRange.ALL,
+            1,
+            0,
+            RangeRequest.SortOrder.NONE,
+            RangeRequest.SortTarget.KEY,
+            serializable,
+            true,
+            false,
+            0,
+            0,
+            0,
+            0);
+    return passes(store.kv().range(Caller.LOCAL, first), _ -> null);
+  }
+
+  private static <T> CompletionStage<@Nullable String> passes(
+      CompletionStage<T> answer, Function<T, @Nullable String> judge) {
+    return answer.handle(
+        (result, failure) -> failure == null ? judge.apply(result) : textOf(failure));
+  }
+
+  private static CompletionStage<@Nullable String> done(@Nullable String reason) {
+    return CompletableFuture.completedFuture(reason);
+  }
+
+  private static String textOf(Throwable failure) {
+    return GatewayServices.textOf(failure);
+  }
+}
