@@ -213,7 +213,7 @@ final class ConsoleWithManyKeysIT {
     var _ = browser.run("location.hash = 'keys/" + key.replace("/", "%2F") + "'");
     browser.awaitText("\"phase\": \"Running\"");
     browser.click("button", "Edit");
-    browser.type("value", "edited");
+    browser.type("value", "{\"phase\":\"Edited\"}");
     browser.click("button", "Save");
     browser.awaitText("Saved " + key);
   }
