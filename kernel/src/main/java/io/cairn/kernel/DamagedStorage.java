@@ -18,9 +18,10 @@ import java.util.function.Consumer;
  * Takes a member out of service after it has read a damaged record, if the cluster can do without
  * it.
  *
- * <p>If the other connected voters are a majority, the member stops as after any failure of the
- * engine: by an exception on a lane. Otherwise it keeps running to preserve the majority, and only
- * transfers leadership, so that clients of the other members are not served by it.
+ * <p>If the other connected voters are a majority, or none is needed, the member stops as after any
+ * failure of the engine: by an exception on a lane. Otherwise it keeps running to preserve the
+ * majority, and only transfers leadership, so that clients of the other members are not served by
+ * it.
  */
 @ThreadSafe
 final class DamagedStorage implements Consumer<StorageException.Damaged> {
@@ -47,7 +48,7 @@ final class DamagedStorage implements Consumer<StorageException.Damaged> {
             .filter(voter -> voter != self)
             .filter(voter -> network.connectedNanos(voter) != PeerNetwork.DISCONNECTED)
             .toList();
-    if (others.size() > voters.size() / 2) {
+    if (!consensus.needsMajority() || others.size() > voters.size() / 2) {
       lane.execute(() -> {
         throw damaged;
       });

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.consensus;
 
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
@@ -23,6 +24,7 @@ final class Cluster {
   static final int PATIENCE_MILLIS = 60_000;
 
   private final ConsensusFixture fixture;
+  private final boolean sharesLog;
   private final VirtualTime world;
   private final VirtualNetwork network;
   private final Ledger ledger = new Ledger();
@@ -34,9 +36,10 @@ final class Cluster {
   }
 
   private Cluster(ConsensusFixture fixture, long seed, int size, Consumer<Member> begin) {
-    this.fixture = fixture;
     this.world = new VirtualTime(seed);
     this.network = new VirtualNetwork(world);
+    this.fixture = fixture.forCluster(new Outside(world, network));
+    this.sharesLog = fixture.capabilities().contains(ConsensusFixture.SHARED_LOG);
     List<ConfigurationChange> founders = new ArrayList<>();
     for (long id = 1; id <= size; id++) {
       founders.add(new ConfigurationChange(ConfigurationChange.Kind.ADD_VOTER, id, Bytes.EMPTY));
@@ -54,6 +57,10 @@ final class Cluster {
 
   ConsensusFixture fixture() {
     return fixture;
+  }
+
+  boolean sharesLog() {
+    return sharesLog;
   }
 
   VirtualTime world() {
@@ -137,5 +144,28 @@ final class Cluster {
   /** The configuration that a member has in effect. */
   static Configuration configurationOf(Member member) {
     return member.consensus().status().configuration();
+  }
+
+  /** An isolated member loses a shared log too, and the log has faults while messages are lost. */
+  private record Outside(VirtualTime world, VirtualNetwork network) implements SharedSurroundings {
+    @Override
+    public void after(long delayNanos, Runnable task) {
+      world.after(delayNanos, task);
+    }
+
+    @Override
+    public Rng newRng() {
+      return world.newRng();
+    }
+
+    @Override
+    public boolean reaches(long member) {
+      return !network.isIsolated(member);
+    }
+
+    @Override
+    public boolean hasFaults() {
+      return network.losesMessages();
+    }
   }
 }

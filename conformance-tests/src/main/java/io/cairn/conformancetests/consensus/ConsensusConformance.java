@@ -10,7 +10,9 @@ import io.cairn.spi.consensus.ConfigurationChange.Kind;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.consensus.Leadership;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
@@ -153,6 +155,7 @@ public abstract class ConsensusConformance extends ProposalRules {
   class FailedSyncs {
     @Test
     void nothingIsAcknowledgedThatMayBeLost() {
+      requireOwnLog();
       Cluster cluster = clusterOf(1);
       Member member = cluster.alone();
       Command before = member.propose();
@@ -169,6 +172,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
     @Test
     void oneFailedSyncIsEnough() {
+      requireOwnLog();
       Cluster cluster = clusterOf(1);
       Member member = cluster.alone();
       member.disk().failSyncs(true);
@@ -304,6 +308,34 @@ public abstract class ConsensusConformance extends ProposalRules {
       assertThat(cluster.ledger().breaches(ConsensusRules.C14)).isEmpty();
       assertThat(cluster.ledger().breaches(ConsensusRules.C15)).isEmpty();
       assertTheStateArrived(behind);
+    }
+  }
+
+  @Nested
+  @TestsRule(ConsensusRules.C16)
+  @DisplayName("C16 a read index and the status together confirm a leader")
+  class Confirmation {
+    @Test
+    void deposedLeaderDoesNotClaimItsTermAfterARead() {
+      Cluster cluster = clusterOf(3);
+      Member deposed = cluster.leader();
+      Consensus engine = deposed.consensus();
+      Leadership former = engine.status().leadership();
+      Member other = otherThan(cluster, deposed);
+      cluster.network().isolate(deposed.id());
+      cluster.world().runUntil(() -> isFollowed(other, deposed), Cluster.PATIENCE_MILLIS);
+
+      List<Leadership> claimed = new ArrayList<>();
+      cluster.network().heal();
+      for (int i = 0; i < 100; i++) {
+        if (engine.tryReadIndex() != Consensus.NO_INDEX) {
+          claimed.add(engine.status().leadership());
+        }
+        var _ = engine.readIndex().thenRun(() -> claimed.add(engine.status().leadership()));
+        cluster.world().passMillis(Cluster.HEARTBEAT_MILLIS);
+      }
+
+      assertThat(claimed).isNotEmpty().doesNotContain(former);
     }
   }
 

@@ -12,6 +12,12 @@ public interface ConsensusFixture {
   String REPLICATION = "replication";
 
   /**
+   * The capability of an engine whose members share one log outside of them. The kit then does not
+   * expect the log on a member's disk. Such a fixture overrides {@link #forCluster}.
+   */
+  String SHARED_LOG = "shared-log";
+
+  /**
    * A member that has not started. It must use nothing outside of the surroundings, and should keep
    * few log entries for others, a few hundred at most: only then do members that were down need a
    * snapshot, which C13 to C15 test.
@@ -24,5 +30,13 @@ public interface ConsensusFixture {
    */
   default List<String> capabilities() {
     return List.of(REPLICATION);
+  }
+
+  /**
+   * The fixture for the members of one new cluster. An engine with a {@link #SHARED_LOG} creates
+   * that log here.
+   */
+  default ConsensusFixture forCluster(SharedSurroundings surroundings) {
+    return this;
   }
 }

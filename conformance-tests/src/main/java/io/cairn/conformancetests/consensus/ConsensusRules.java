@@ -22,9 +22,10 @@ final class ConsensusRules {
   static final String C13 = "C13";
   static final String C14 = "C14";
   static final String C15 = "C15";
+  static final String C16 = "C16";
 
   /** Not a separate rule: a failure under random faults may concern any rule. */
-  static final String ALL = "C1-C15";
+  static final String ALL = "C1-C16";
 
   static final Catalogue CATALOGUE =
       new Catalogue(
@@ -125,6 +126,13 @@ final class ConsensusRules {
                   .withUntested(
                       "a crash between the log's record and the installation: how the state machine"
                           + " learns of the record is not part of the contract"),
+              Rule.must(
+                      C16,
+                      "a member that says it leads after a read index has led when it asked for"
+                          + " the index")
+                  .withMistake(
+                      "reads are answered before the status shows the term in which the index"
+                          + " was found"),
               Rule.must(
                       ALL,
                       "all rules under random proposals, reads, crashes, power cuts, partitions,"

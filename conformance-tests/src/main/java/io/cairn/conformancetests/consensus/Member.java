@@ -111,6 +111,9 @@ final class Member {
                 options(),
                 new Surroundings(disk, life, world, world.newRng(), NO_LOG, this::fail, endpoint));
     RecordingMachine machine = new RecordingMachine(id, storage, cluster.ledger(), world);
+    if (cluster.sharesLog()) {
+      machine.allowRestartedTransfers();
+    }
     running = new Running(life, endpoint, consensus, machine);
   }
 

@@ -52,6 +52,13 @@ abstract class ProposalRules {
     }
   }
 
+  /** Ends the test unless each member has its own log. */
+  final void requireOwnLog() {
+    if (fixture().capabilities().contains(ConsensusFixture.SHARED_LOG)) {
+      throw Remark.NOT_APPLICABLE.abort("tests of a log on the member's disk");
+    }
+  }
+
   static List<Command> propose(Member member, int count) {
     List<Command> commands = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -91,7 +98,8 @@ abstract class ProposalRules {
     @Test
     void appliedEntriesSurvivePowerFailure() {
       Cluster cluster = clusterOf(1);
-      Member member = cluster.alone();
+      Member member = cluster.leader();
+      cluster.world().passMillis(100);
       List<VirtualDisk> images = new ArrayList<>();
       member.machine().whenApplied(entry -> images.add(member.disk().afterPowerCut()));
       for (int i = 0; i < 10; i++) {
@@ -376,7 +384,8 @@ abstract class ProposalRules {
 
       assertThat(read).isCompletedWithValueMatching(index -> index >= command.index());
       assertThat(cluster.alone().consensus().tryReadIndex())
-          .isGreaterThanOrEqualTo(command.index());
+          .matches(
+              index -> cluster.sharesLog() ? isFresh(index, command) : index >= command.index());
     }
 
     @Test

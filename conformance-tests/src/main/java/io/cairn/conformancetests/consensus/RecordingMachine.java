@@ -33,6 +33,7 @@ final class RecordingMachine implements StateMachine {
   private int installs;
   private Leadership known = Leadership.NONE;
   private boolean acceptsChanges = true;
+  private boolean resumesTransfers = true;
   private Consumer<CommittedEntry> whenApplied = entry -> {};
 
   /** A state and its position in the log. */
@@ -80,6 +81,11 @@ final class RecordingMachine implements StateMachine {
   /** Runs an action within the call that applies an entry, after the entry. */
   void whenApplied(Consumer<CommittedEntry> action) {
     whenApplied = action;
+  }
+
+  /** A stored snapshot cannot resume, so each transfer begins without the parts of the last one. */
+  void allowRestartedTransfers() {
+    resumesTransfers = false;
   }
 
   /** Refuses all membership changes from now on. */
@@ -243,7 +249,7 @@ final class RecordingMachine implements StateMachine {
   }
 
   private final class Sink implements SnapshotSink {
-    private final List<Bytes> parts = new ArrayList<>(storage.parts);
+    private final List<Bytes> parts = new ArrayList<>(resumesTransfers ? storage.parts : List.of());
     private State whole = State.EMPTY;
 
     @Override

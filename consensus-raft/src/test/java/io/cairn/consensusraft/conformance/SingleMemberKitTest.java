@@ -25,7 +25,7 @@ final class SingleMemberKitTest {
         .contains("capabilities: none");
     assertThat(report.resultsWith(Outcome.PASSED))
         .extracting(result -> result.rule().id())
-        .contains("C1", "C7", "C11", "C12", "C1-C15");
+        .contains("C1", "C7", "C11", "C12", "C1-C16");
     assertThat(report.resultsWith(Outcome.NOT_APPLICABLE))
         .extracting(result -> result.rule().id())
         .contains("C2", "C8", "C13");

@@ -7,6 +7,7 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.store.Bytes;
@@ -19,6 +20,7 @@ final class WrongConsensus implements Consensus {
   private final Flaw flaw;
   private final Consensus right;
   private @Nullable StateMachine machine;
+  private Leadership led = Leadership.NONE;
 
   private WrongConsensus(Flaw flaw, Consensus right) {
     this.flaw = flaw;
@@ -135,7 +137,14 @@ final class WrongConsensus implements Consensus {
 
   @Override
   public ConsensusStatus status() {
-    return right.status();
+    ConsensusStatus status = right.status();
+    if (status.leadership().self()) {
+      led = status.leadership();
+    }
+    return flaw == Flaw.C16_STILL_CLAIMS_ITS_TERM && led.self()
+        ? new ConsensusStatus(
+            led, status.committedIndex(), status.appliedIndex(), status.configuration())
+        : status;
   }
 
   @Override

@@ -52,7 +52,8 @@ public final class ClusterFacade implements ClusterService {
     this.health = health;
     this.memberStatus = context.memberStatus();
     this.members = members;
-    this.strict = context.options().cluster().strictReconfigCheck();
+    this.strict =
+        context.options().cluster().strictReconfigCheck() && context.consensus().needsMajority();
     this.timeoutNanos = context.options().requestTimeoutMillis() * NANOS_PER_MILLI;
     this.leaderForwarder = new LeaderForwarder(context, this::leads, calls, context.background());
   }

@@ -140,11 +140,11 @@ final class LeaseRenewer {
    * wait share one round of heartbeats.
    */
   private void whenConfirmed(CompletableFuture<KeptAlive> answer, Runnable again, Runnable action) {
-    if (consensus.tryReadIndex() != Consensus.NO_INDEX) {
+    long term = clock.term();
+    if (consensus.tryReadIndex() != Consensus.NO_INDEX && leadsIn(term)) {
       action.run(); // A sole voter needs no confirmation.
       return;
     }
-    long term = clock.term();
     consensus
         .readIndex()
         .whenComplete((index, failure) ->
@@ -153,8 +153,7 @@ final class LeaseRenewer {
                     answer,
                     () -> {
                       // A follower gets a read index, too.
-                      Leadership leadership = consensus.status().leadership();
-                      if (!leadership.self() || leadership.term() != term) {
+                      if (!leadsIn(term)) {
                         again.run();
                       } else if (failure != null) {
                         refuse(answer, new Reason.NotPrimaryLessor());
@@ -162,6 +161,12 @@ final class LeaseRenewer {
                         action.run();
                       }
                     })));
+  }
+
+  /** After a read index, this proves that the member led when it asked for the index (C16). */
+  private boolean leadsIn(long term) {
+    Leadership leadership = consensus.status().leadership();
+    return leadership.self() && leadership.term() == term;
   }
 
   private void renew(

@@ -50,7 +50,7 @@ public final class TimeoutClassifier {
   /** The probable cause at this moment. */
   TimedOut.Cause cause() {
     Leadership leadership = memberStatus.leadership();
-    if (leadership.leader() == 0) {
+    if (leadership.leader() == 0 || !consensus.needsMajority()) {
       return TimedOut.Cause.NONE;
     }
     if (time.nanos() - leaderSinceNanos <= windowNanos) {

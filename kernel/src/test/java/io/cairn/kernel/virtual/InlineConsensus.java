@@ -13,6 +13,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.store.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,9 @@ public final class InlineConsensus implements Consensus {
   private final List<Entry> log = new ArrayList<>();
   private final List<CommittedEntry> held = new ArrayList<>();
   private final Map<Long, Long> acknowledged = new TreeMap<>();
+  private final Map<Long, Duration> silences = new TreeMap<>();
   private final long memberId;
+  private boolean deposed;
   private long term;
   private boolean hold;
   private boolean stopped;
@@ -80,6 +83,21 @@ public final class InlineConsensus implements Consensus {
   /** Reports that another member leads. */
   public synchronized void follow(long leader) {
     machine().leadership(new Leadership(++term, leader, false));
+  }
+
+  /** Makes the status show another leader, without telling the state machine. */
+  public synchronized void deposeUnnoticed() {
+    deposed = true;
+  }
+
+  /** Reports how long a member has been silent. */
+  public synchronized void silence(long member, Duration duration) {
+    silences.put(member, duration);
+  }
+
+  @Override
+  public synchronized long silentNanos(long member) {
+    return silences.getOrDefault(member, Duration.ZERO).toNanos();
   }
 
   /** Reports the index that a member has acknowledged. */
@@ -185,8 +203,11 @@ public final class InlineConsensus implements Consensus {
         applied.configuration().equals(Configuration.EMPTY)
             ? new Configuration(List.of(memberId), List.of())
             : applied.configuration();
-    return new ConsensusStatus(
-        new Leadership(term, memberId, true), log.size(), applied.index(), members);
+    Leadership leadership =
+        deposed
+            ? new Leadership(term + 1, memberId + 1, false)
+            : new Leadership(term, memberId, true);
+    return new ConsensusStatus(leadership, log.size(), applied.index(), members);
   }
 
   @Override

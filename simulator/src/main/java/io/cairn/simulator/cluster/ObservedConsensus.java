@@ -138,6 +138,16 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
+  public boolean needsMajority() {
+    return consensus.needsMajority();
+  }
+
+  @Override
+  public long silentNanos(long other) {
+    return consensus.silentNanos(other);
+  }
+
+  @Override
   public void stop() {
     consensus.stop();
   }

@@ -32,6 +32,7 @@ public final class SimulatedCluster {
   private final Rng rng;
   private final Knobs knobs;
   private final Parts parts;
+  private final SimulatedOutside outside;
   private final ConsensusFixture consensus;
   private final CoverageCounters coverageCounters = new CoverageCounters();
   private final SimulatedNetwork network;
@@ -50,7 +51,8 @@ public final class SimulatedCluster {
     this.rng = rng;
     this.knobs = knobs;
     this.parts = parts;
-    this.consensus = parts.consensus().of(knobs);
+    this.outside = new SimulatedOutside(queue, rng.split("outside"));
+    this.consensus = parts.consensus().of(knobs).forCluster(outside);
     this.network = new SimulatedNetwork(queue, rng.split("net"));
     this.invariants = new ClusterInvariants(queue, coverageCounters);
     this.logs = new LogInvariants(queue, raftDecisions);
@@ -81,6 +83,11 @@ public final class SimulatedCluster {
   /** What connects the members. */
   public SimulatedNetwork network() {
     return network;
+  }
+
+  /** The surroundings of a log that the members share. */
+  public SimulatedOutside outside() {
+    return outside;
   }
 
   /** The observer. */

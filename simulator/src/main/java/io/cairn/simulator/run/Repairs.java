@@ -56,6 +56,7 @@ final class Repairs {
    * others never hear.
    */
   private void stayBroken(SimulatedMember other) {
+    cluster.outside().cutOff(other.id(), true);
     int how = rng.below(4);
     if (how == 0) {
       other.crash(false);
@@ -72,6 +73,7 @@ final class Repairs {
 
   /** Repairs a member, and its connections with the repaired ones. */
   private void repair(SimulatedMember member) {
+    cluster.outside().cutOff(member.id(), false);
     member.repair();
     core.add(member);
     for (SimulatedMember other : core) {

@@ -93,7 +93,9 @@ public final class Simulation {
 
   private Outcome run() {
     try {
+      cluster.outside().allowFaults(!Plan.leaveMembersHealthy(plan.faults()));
       faults();
+      cluster.outside().allowFaults(false);
       clients.forEach(LoadClient::stop);
       if (Plan.leaveMembersHealthy(plan.faults())) {
         awaitAnswers("L7");
@@ -323,6 +325,7 @@ public final class Simulation {
 
   // (d)
   private void converge() {
+    cluster.outside().heal();
     cluster.network().heal();
     List<SimulatedMember> repaired = new ArrayList<>();
     await("L4", "members do not agree", 400, () -> agree(repairs.repairAllMembers(repaired)));

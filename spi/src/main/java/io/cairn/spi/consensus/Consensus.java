@@ -5,7 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Replicates commands to all members in one order (C1-C15).
+ * Replicates commands to all members in one order (C1-C16).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Only {@link #start} and {@link #stop}. <b>Ownership.</b>
  * A proposal and its payload belong to the engine until they are applied or dropped.
@@ -54,7 +54,10 @@ public interface Consensus {
    */
   CompletionStage<Long> readIndex();
 
-  /** Returns a read index without waiting, or {@link #NO_INDEX}. A sole voter knows it at once. */
+  /**
+   * Returns a read index without waiting, or {@link #NO_INDEX}. A sole voter knows it at once, if
+   * the engine {@linkplain #needsMajority needs a majority}.
+   */
   long tryReadIndex();
 
   /** Transfers leadership to {@code member}; completes when that member is known to lead. */
@@ -68,6 +71,22 @@ public interface Consensus {
    * unknown or this member is not the leader.
    */
   long acknowledgedIndex(long member);
+
+  /**
+   * Whether commits need a majority of the voters. An engine whose members share one log outside of
+   * them returns false: any one member can serve, and a member's data directory is only a cache.
+   */
+  default boolean needsMajority() {
+    return true;
+  }
+
+  /**
+   * How long a member has not used the shared log while this member could; 0 if that is unknown. It
+   * is called only if the engine {@linkplain #needsMajority needs no majority}.
+   */
+  default long silentNanos(long member) {
+    return 0;
+  }
 
   /** Stops participating in consensus and closes the log (C12). */
   void stop();

@@ -9,9 +9,9 @@
  * <h2>Rules</h2>
  *
  * <ul>
- *   <li>C1 An entry is handed to {@code apply} only when it is committed and durable on this
- *       member, also in a cluster of one. Entries come in index order without gaps or repetition,
- *       beginning after the applied point that the state machine named at start.
+ *   <li>C1 An entry is handed to {@code apply} only when it is committed and durable in this
+ *       member's log, also in a cluster of one. Entries come in index order without gaps or
+ *       repetition, beginning after the applied point that the state machine named at start.
  *   <li>C2 All members apply the same entry at the same index.
  *   <li>C3 A proposal enters the log at most once. On the member that proposed it, and only there,
  *       its object is returned in the entry; or {@link io.cairn.spi.consensus.Proposal#dropped} is
@@ -25,26 +25,34 @@
  *       everything that was acknowledged to any client of any member before {@code readIndex} was
  *       called.
  *   <li>C8 A configuration entry takes effect when it is applied, if the state machine accepts it.
- *       At most one unapplied one is in the log.
+ *       If commits need a majority, at most one unapplied one is in the log.
  *   <li>C9 {@code apply}, {@code applyChange} and {@code leadership} are called on one lane, the
  *       apply lane, one at a time.
  *   <li>C10 The log is truncated only at or below {@link
- *       io.cairn.spi.consensus.StateMachine#durableIndex}.
- *   <li>C11 After a failed write or sync of the log the member acknowledges nothing and stops.
+ *       io.cairn.spi.consensus.StateMachine#durableIndex}, or below a snapshot that a shared log
+ *       holds.
+ *   <li>C11 After a failed write or sync of the log the member acknowledges nothing and stops. With
+ *       a shared log it may instead continue once it has learned the outcome.
  *   <li>C12 After {@code stop} has returned no call reaches the state machine; pending proposals
  *       have been dropped as {@link io.cairn.spi.consensus.DropReason#STOPPED}, or as timed out if
  *       they are in the log.
- *   <li>C13 A member whose next entry has been truncated from the leader's log receives a snapshot:
- *       the parts of a {@link io.cairn.spi.consensus.SnapshotSource}, in order, without gaps, each
+ *   <li>C13 A member whose next entry has been truncated from the log receives a snapshot: the
+ *       parts of a {@link io.cairn.spi.consensus.SnapshotSource}, in order, without gaps, each
  *       once, into a {@link io.cairn.spi.consensus.SnapshotSink}. The engine does not look inside
  *       them. An interrupted transfer may resume later, also from another sender, at {@link
- *       io.cairn.spi.consensus.SnapshotSink#resumeFrom}.
+ *       io.cairn.spi.consensus.SnapshotSink#resumeFrom}, or begin again with the first part.
  *   <li>C14 The received state is the one after applying the entry at its point, which may be later
  *       than the start of the transfer. Sender and receiver continue to apply entries meanwhile.
  *   <li>C15 A snapshot is installed only if its point is above the applied index, after the log has
  *       recorded the point durably, and before any later entry is applied. After a crash between
  *       recording and installing, the state machine has both states, and must open the one at the
  *       point, which is then {@link io.cairn.spi.consensus.Consensus#truncatedIndex}.
+ *   <li>C16 If {@code status} says that this member leads after {@code readIndex} or {@code
+ *       tryReadIndex} has yielded an index, no later term had a leader when that method was called.
+ *       An index alone proves nothing about leadership, so leases are renewed only after both.
  * </ul>
+ *
+ * <p>Each member may have its own log, as in Raft, or all may share one that is kept elsewhere
+ * ({@link io.cairn.spi.consensus.Consensus#needsMajority}).
  */
 package io.cairn.spi.consensus;

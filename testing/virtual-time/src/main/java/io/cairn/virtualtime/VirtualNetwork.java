@@ -66,6 +66,16 @@ public final class VirtualNetwork {
     }
   }
 
+  /** Whether a member has been isolated since the network was last healed. */
+  public boolean isIsolated(long member) {
+    return !open(member, member);
+  }
+
+  /** Whether messages are lost at random. */
+  public boolean losesMessages() {
+    return lossPercent > 0;
+  }
+
   /** Restores all links, and no message is lost any more. */
   public void heal() {
     cut.clear();

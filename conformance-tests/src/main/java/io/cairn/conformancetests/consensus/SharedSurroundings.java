@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.consensus;
+
+import io.cairn.spi.environment.Rng;
+
+/** The environment of a simulated service that all members of a cluster use, such as a database. */
+public interface SharedSurroundings {
+  /** Runs a task after a virtual delay, outside of any member's process. */
+  void after(long delayNanos, Runnable task);
+
+  /** Random numbers for the service. */
+  Rng newRng();
+
+  /** Whether a member can reach the service. */
+  boolean reaches(long member);
+
+  /** Whether the service should have random faults of its own at this time. */
+  boolean hasFaults();
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.consensus;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.PluginContext;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A consensus plugin whose members share one log that is kept elsewhere. Its engine {@linkplain
+ * Consensus#needsMajority needs no majority}.
+ *
+ * <p>The server ignores {@code --initial-cluster} for such an engine, and passes no founding
+ * members. A new member draws a random id and adds itself by {@link Consensus#proposeChange}. With
+ * {@link ConsensusOptions#goesOnAlone}, the engine creates a missing log from the member's state.
+ */
+@ThreadSafe
+public interface SharedLogPlugin extends ConsensusPlugin {
+  /**
+   * Returns the id of the cluster that the log belongs to, and creates the log if there is none.
+   * The server calls this for a member without a data directory. It may block until the log can be
+   * reached.
+   *
+   * @param stopRequested completes when the server is asked to stop
+   * @throws ConsensusException if a stop is requested first
+   */
+  long openCluster(PluginContext context, CompletableFuture<?> stopRequested);
+}
