@@ -303,6 +303,20 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *     shows that it can serve
    */
   public CompletionStage<Void> start() {
+    startServices();
+    return memberLifecycle.start();
+  }
+
+  /**
+   * Starts like {@link #start}, for an engine that {@linkplain Consensus#needsMajority needs no
+   * majority}. The member first adds itself to the cluster with these peer URLs.
+   */
+  public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
+    startServices();
+    return memberLifecycle.register(peerUrls);
+  }
+
+  private void startServices() {
     replica.start(maintenance::beforeFreeing);
     memberLifecycle.prepare();
     consensus.start(replica.machine);
@@ -311,7 +325,6 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     watch.start();
     autoCompaction.start();
     historyComparison.start();
-    return memberLifecycle.start();
   }
 
   /**

@@ -9,10 +9,14 @@ import io.cairn.environment.FileFailure;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.consensus.SharedLogPlugin;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.files.DirectoryLock;
 import io.cairn.spi.store.Member;
@@ -62,11 +66,18 @@ final class MemberHome implements AutoCloseable {
    * @param founding determines the member's ids if there is none
    * @param backend the name of the storage backend
    * @param durable whether the storage backend keeps its data across restarts
+   * @param context is passed to an engine with a shared log, which knows the cluster's id
    * @throws StartException naming the directory and what is wrong with it
    */
-  void open(Founding founding, String backend, boolean durable, StoppedMember stoppedMember)
+  void open(
+      Founding founding,
+      String backend,
+      boolean durable,
+      ConsensusPlugin consensus,
+      PluginContext context)
       throws StartException {
     String shown = config.dataDir().toString();
+    StoppedMember stoppedMember = consensus.stoppedMember();
     try {
       disk.createDirectories("");
       MemberDirectory directory = directory();
@@ -76,6 +87,13 @@ final class MemberHome implements AutoCloseable {
       disk.createDirectories(MemberDirectory.MEMBER);
       lock = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
       Optional<MemberIdentity> found = directory.read();
+      if (found.isPresent() && found.get().boot() > 0) {
+        marks()
+            .check(
+                Optional.of(consensus.descriptor().name())
+                    .filter(_ -> consensus instanceof SharedLogPlugin),
+                config.cluster().forceNew());
+      }
       if (found.isPresent() && beginsAnew(found.get(), backend, durable, stoppedMember)) {
         if (found.get().boot() > 0) {
           directory.markUnstarted(found.get());
@@ -83,6 +101,17 @@ final class MemberHome implements AutoCloseable {
         logDirectory.remove(stoppedMember::ownsLogFile);
         directory.forget();
         found = Optional.empty();
+      }
+      if (consensus instanceof SharedLogPlugin shared) {
+        if (found.isPresent()) {
+          identity = directory.boot(found.get(), backend);
+        } else {
+          long cluster = shared.openCluster(context, founding.stopRequested());
+          unstarted = directory.createUnstarted(backend, cluster, rng.next() | 1, rng.next());
+          identity = unstarted.nextBoot();
+        }
+        marks().recordEngine(shared.descriptor().name());
+        return;
       }
       Bootstrap bootstrap;
       if (found.isPresent()) {
@@ -105,13 +134,25 @@ final class MemberHome implements AutoCloseable {
       firstEntries = bootstrap.firstEntries(identity);
     } catch (IOException e) {
       throw unusable(e);
-    } catch (StorageException | IllegalStateException e) {
+    } catch (StorageException | ConsensusException | IllegalStateException e) {
       throw new StartException(e.getMessage(), e);
     }
   }
 
   private MemberDirectory directory() {
     return new MemberDirectory(disk, config.dataDir().toString());
+  }
+
+  private SharedLogMarks marks() {
+    return new SharedLogMarks(disk, config.dataDir().toString());
+  }
+
+  /**
+   * Lets a member that was removed from a cluster with a shared log join again at its next start.
+   */
+  void recordRemoval() throws IOException {
+    marks().recordRemoval();
+    log.info("this member has been removed; at its next start it joins again as a new member");
   }
 
   private StartException unusable(IOException cause) {
@@ -148,6 +189,13 @@ final class MemberHome implements AutoCloseable {
     if (found.boot() == 0) {
       log.warn(
           "the first start of this member has failed; it begins anew, with the present options",
+          field("data-dir", config.dataDir().toString()));
+      return true;
+    }
+    if (marks().isRemoved()) {
+      log.info(
+          "this member was removed from its cluster; it discards its data and joins as a new"
+              + " member",
           field("data-dir", config.dataDir().toString()));
       return true;
     }

@@ -15,6 +15,7 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.consensus.SharedLogPlugin;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.plugin.Extension;
@@ -31,6 +32,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -205,7 +207,8 @@ public final class Server {
               log),
           backendName,
           backend.descriptor().offers(StorageBackend.DURABLE),
-          consensus.stoppedMember());
+          consensus,
+          parts);
     } catch (StartException e) {
       if (stopRequested.isDone()) {
         return List.of(); // A stop was requested while waiting for peers.
@@ -237,16 +240,11 @@ public final class Server {
     Kernel kernel = opening.open(backend, plan, descriptors);
     opened = kernel;
     exit.handOverWith(() -> handOver(kernel));
-    IgnoredOrigin.warn(
-        config.name(),
-        config.cluster().origin(),
-        self.memberId(),
-        kernel.members().membership().members(),
-        new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM),
-        log);
     StoreFutures.relay(kernel.departed(), departed);
     started.add("consensus and state machine", kernel::stop);
-    CompletableFuture<Void> announced = kernel.start().toCompletableFuture();
+    CompletableFuture<Void> announced =
+        (consensus instanceof SharedLogPlugin ? register(kernel) : resume(kernel))
+            .toCompletableFuture();
     home.recordFirstStart();
     recovered.run();
     network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
@@ -265,6 +263,30 @@ public final class Server {
     List<InetSocketAddress> bound = clients.serve(kernel, started);
     started.add("leadership", () -> handOver(kernel));
     return bound;
+  }
+
+  /** Starts a member whose cluster is configured, and changed only by an operator. */
+  private CompletionStage<Void> resume(Kernel kernel) {
+    IgnoredOrigin.warn(
+        config.name(),
+        config.cluster().origin(),
+        home.identity().memberId(),
+        kernel.members().membership().members(),
+        new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM),
+        log);
+    return kernel.start();
+  }
+
+  /** Starts a member that adds itself to a cluster with a shared log. */
+  private CompletionStage<Void> register(Kernel kernel) {
+    started.add(
+        "membership",
+        () -> {
+          if (departed.isDone()) {
+            home.recordRemoval();
+          }
+        });
+    return kernel.startAndRegister(config.cluster().origin().advertisedPeerUrls());
   }
 
   /** A member whose data differs from the rest of its cluster must not serve it. */

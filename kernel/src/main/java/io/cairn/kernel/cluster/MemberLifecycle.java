@@ -10,6 +10,7 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.ApiVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the background tasks of membership: it passes peer URLs to the network, publishes this
@@ -25,6 +26,9 @@ public final class MemberLifecycle {
   private final RemovalDetector removalDetector;
   private final AttributesPublisher attributesPublisher;
   private final VersionAgreement agreement;
+
+  // Written by the thread that starts the member, and read by the one that stops it.
+  private volatile @Nullable SelfRegistration registration;
 
   /**
    * Starts to serve requests for the description of the cluster; the registry must have been
@@ -90,6 +94,17 @@ public final class MemberLifecycle {
     return attributesPublisher.start();
   }
 
+  /**
+   * Starts the tasks of a member that adds itself to a cluster with a shared log.
+   *
+   * @return completes, on a lane, when this member's attributes have been published
+   */
+  public CompletableFuture<Void> register(List<String> peerUrls) {
+    SelfRegistration begun = new SelfRegistration(context, members, peerUrls);
+    registration = begun;
+    return begun.start().thenCompose(_ -> start());
+  }
+
   private List<String> unreached() {
     return members.membership().members().stream()
         .filter(member -> member.id() != context.options().memberId())
@@ -108,6 +123,10 @@ public final class MemberLifecycle {
 
   /** Stops the tasks. */
   public void stop() {
+    SelfRegistration running = registration;
+    if (running != null) {
+      running.stop();
+    }
     attributesPublisher.stop();
     agreement.stop();
     removalDetector.stop();

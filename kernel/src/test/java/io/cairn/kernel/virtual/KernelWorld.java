@@ -59,6 +59,7 @@ public final class KernelWorld implements AutoCloseable {
   private final KernelOptions options;
   private final Supplier<Guard> guards;
   private Probe probe = Probe.NONE;
+  private List<String> registeredUrls = List.of();
   private SpareMemory spareMemory = SpareMemory.NONE;
   private CrashingEngine engine = new CrashingEngine();
   private InlineConsensus consensus = new InlineConsensus(MEMBER, List.of());
@@ -121,6 +122,11 @@ public final class KernelWorld implements AutoCloseable {
     probe = next;
   }
 
+  /** Makes the member register itself with these peer URLs from the next run on. */
+  public void registerWith(List<String> peerUrls) {
+    registeredUrls = peerUrls;
+  }
+
   /** Changes the spare memory from the next run on. */
   public void spareMemory(SpareMemory next) {
     spareMemory = next;
@@ -161,7 +167,7 @@ public final class KernelWorld implements AutoCloseable {
                 KernelOptions.Warnings.NONE,
                 time,
                 spareMemory));
-    var _ = opened.start();
+    var _ = registeredUrls.isEmpty() ? opened.start() : opened.startAndRegister(registeredUrls);
     return opened;
   }
 

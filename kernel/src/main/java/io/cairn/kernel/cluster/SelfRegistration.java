@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Member;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the membership of a cluster with a shared log. A member adds itself and replaces a silent
+ * member that has its peer URL. The leader removes members that have been silent for a long time.
+ */
+@OnLane("background")
+final class SelfRegistration {
+  private static final long EVICTION_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  /** A member is replaced after this many election timeouts of silence. */
+  private static final int REPLACEMENT_ELECTIONS = 3;
+
+  /** The number of attempts to register per election timeout. */
+  private static final int ATTEMPTS = 4;
+
+  private final ServiceContext context;
+  private final MemberRegistry members;
+  private final List<String> peerUrls;
+  private final long self;
+  private final long electionNanos;
+  private final CompletableFuture<Void> registered = new CompletableFuture<>();
+
+  private int waits;
+  private boolean stopped;
+
+  SelfRegistration(ServiceContext context, MemberRegistry members, List<String> peerUrls) {
+    this.context = context;
+    this.members = members;
+    this.peerUrls = peerUrls.stream().sorted().toList();
+    this.self = context.options().memberId();
+    this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
+  }
+
+  /** Completes when the membership has this member with its peer URLs. */
+  @OnLane("any")
+  CompletableFuture<Void> start() {
+    context.background().execute(this::register);
+    return registered;
+  }
+
+  @OnLane("any")
+  void stop() {
+    context.background().execute(() -> stopped = true);
+  }
+
+  private void register() {
+    then(context.barrier().pass(), this::takeNextStep, this::register);
+  }
+
+  /** Each step is decided from the current membership, so any step may fail or be repeated. */
+  private void takeNextStep() {
+    Membership now = members.membership();
+    if (now.isRemoved(self)) {
+      return; // The RemovalDetector stops this member.
+    }
+    Member present = now.findMember(self).orElse(null);
+    Member rival = findRival(now).orElse(null);
+    if (rival != null && silentNanos(rival) < REPLACEMENT_ELECTIONS * electionNanos) {
+      awaitSilence(rival);
+    } else if (present == null) {
+      // The last voter cannot be removed, so this member joins before it takes the URL over.
+      change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
+    } else if (rival != null) {
+      then(remove(rival), this::takeNextStep, this::register);
+    } else if (!present.peerUrls().equals(peerUrls)) {
+      change(MemberChange.update(self, peerUrls));
+    } else {
+      registered.complete(null);
+      evictLater();
+    }
+  }
+
+  /** A member that has one of this member's peer URLs, or that must make room in a full cluster. */
+  private Optional<Member> findRival(Membership now) {
+    List<Member> others = now.members().stream().filter(member -> member.id() != self).toList();
+    boolean isFull = others.size() >= ClusterFacade.MEMBERS_MAX;
+    return others.stream()
+        .filter(member -> !Collections.disjoint(member.peerUrls(), peerUrls))
+        .findFirst()
+        .or(() ->
+            others.stream().filter(_ -> isFull).max(Comparator.comparingLong(this::silentNanos)));
+  }
+
+  private void awaitSilence(Member rival) {
+    if (++waits == 2 * REPLACEMENT_ELECTIONS * ATTEMPTS) {
+      context
+          .log()
+          .warn(
+              "this member waits to register, because a running member has its peer URL or the"
+                  + " cluster is full; give each member its own --initial-advertise-peer-urls",
+              field("remote-peer-id", MemberIds.text(rival.id())),
+              field("remote-peer-urls", rival.peerUrls()));
+    }
+    later(electionNanos / ATTEMPTS, this::takeNextStep);
+  }
+
+  private void change(MemberChange change) {
+    then(propose(change), this::takeNextStep, this::register);
+  }
+
+  private void evictLater() {
+    later(electionNanos, this::evict);
+  }
+
+  private void evict() {
+    Optional<Member> silent =
+        members.membership().members().stream()
+            .filter(member -> member.id() != self && silentNanos(member) > EVICTION_NANOS)
+            .findFirst();
+    if (silent.isPresent() && context.memberStatus().leadership().self()) {
+      then(remove(silent.get()), this::evictLater, this::evictLater);
+    } else {
+      evictLater();
+    }
+  }
+
+  private CompletableFuture<Membership> remove(Member member) {
+    context
+        .log()
+        .info(
+            "removing a member that no longer uses the log",
+            field("removed-remote-peer-id", MemberIds.text(member.id())),
+            field("silent-seconds", TimeUnit.NANOSECONDS.toSeconds(silentNanos(member))));
+    return propose(MemberChange.remove(member.id()));
+  }
+
+  private CompletableFuture<Membership> propose(MemberChange change) {
+    return context.proposer().proposeChange(change.encode(), Membership.class);
+  }
+
+  private long silentNanos(Member member) {
+    return context.consensus().silentNanos(member.id());
+  }
+
+  /** A failure is a lost race with another member, or an outage that the engine reports. */
+  private void then(CompletableFuture<?> step, Runnable next, Runnable retry) {
+    var _ =
+        step.whenComplete((_, failure) ->
+            later(failure == null ? 0 : electionNanos / ATTEMPTS, failure == null ? next : retry));
+  }
+
+  private void later(long delayNanos, Runnable task) {
+    Runnable unlessStopped =
+        () -> {
+          if (!stopped) {
+            task.run();
+          }
+        };
+    var _ = context.scheduler().after(delayNanos, context.background(), unlessStopped);
+  }
+}

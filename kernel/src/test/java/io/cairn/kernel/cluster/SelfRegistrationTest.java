@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.kernel.request.PendingAnswer;
+import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Member;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class SelfRegistrationTest {
+  private static final List<String> PEER = List.of("http://127.0.0.1:2380");
+  private static final long OTHER = 9;
+
+  private final KernelWorld world = new KernelWorld();
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  @Test
+  void memberWithTheSameUrlIsReplacedOnlyWhenItIsSilent() {
+    registerAfter(PEER);
+    world.time.passMillis(10_000);
+    assertThat(members()).extracting(Member::id).containsExactly(OTHER);
+    assertThat(world.logged).anyMatch(line -> line.contains("--initial-advertise-peer-urls"));
+
+    world.consensus().silence(OTHER, Duration.ofSeconds(4));
+    world.time.passMillis(1_000);
+
+    assertThat(members())
+        .containsExactly(
+            new Member(KernelWorld.MEMBER, "m5", PEER, List.of("http://127.0.0.1:2379"), false));
+  }
+
+  @Test
+  void leaderRemovesAMemberAfterTenMinutesOfSilence() {
+    registerAfter(List.of("http://127.0.0.2:2380"));
+    world.consensus().silence(OTHER, Duration.ofMinutes(9));
+    world.time.passMillis(5_000);
+    world.consensus().leads(false);
+    world.consensus().silence(OTHER, Duration.ofMinutes(11));
+    world.time.passMillis(5_000);
+    assertThat(members()).extracting(Member::id).containsExactly(KernelWorld.MEMBER, OTHER);
+
+    world.consensus().leads(true);
+    world.time.passMillis(5_000);
+
+    assertThat(members()).extracting(Member::id).containsExactly(KernelWorld.MEMBER);
+  }
+
+  private void registerAfter(List<String> otherUrls) {
+    world
+        .consensus()
+        .proposeChange(
+            MemberChange.ofInitialMember(OTHER, "other", otherUrls).encode(),
+            new PendingAnswer<>(Bytes.EMPTY));
+    world.registerWith(PEER);
+    world.crash(0);
+  }
+
+  private List<Member> members() {
+    return world.kernel().members().membership().members();
+  }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import io.cairn.kernel.directory.MemberDirectory;
+import io.cairn.kernel.directory.SmallFile;
+import io.cairn.spi.environment.Disk;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The files that describe a data directory whose log is kept elsewhere. {@code member/SHARED_LOG}
+ * names the consensus engine, and {@code member/REMOVED} says that the member has left its cluster.
+ *
+ * @param shownPath the data directory, for messages
+ */
+record SharedLogMarks(Disk disk, String shownPath) {
+  private static final String ENGINE = MemberDirectory.MEMBER + "/SHARED_LOG";
+  private static final String REMOVED = MemberDirectory.MEMBER + "/REMOVED";
+
+  /**
+   * Refuses a directory that another engine has used. A forced start may move it to a shared log.
+   *
+   * @param shared the name of the chosen engine, if its log is shared
+   */
+  void check(Optional<String> shared, boolean isForced) throws IOException, StartException {
+    Optional<String> recorded =
+        disk.exists(ENGINE) ? Optional.of(SmallFile.read(disk, ENGINE).strip()) : Optional.empty();
+    if (recorded.equals(shared) || (shared.isPresent() && isForced)) {
+      return;
+    }
+    throw new StartException(
+        recorded.isPresent()
+            ? "the data directory '%s' belongs to a store with --consensus %s; start with that option, or move the store with 'etcdctl snapshot save' and 'cairnutl snapshot restore'"
+                .formatted(shownPath, recorded.get())
+            : "the data directory '%s' was not created with --consensus %s; use an empty directory to join that store. If the directory has just been restored from a backup, start once with --force-new-cluster to create the store from it"
+                .formatted(shownPath, shared.orElseThrow()));
+  }
+
+  void recordEngine(String name) throws IOException {
+    SmallFile.replace(disk, ENGINE, name + "\n");
+  }
+
+  void recordRemoval() throws IOException {
+    SmallFile.replace(disk, REMOVED, "");
+  }
+
+  boolean isRemoved() throws IOException {
+    return disk.exists(REMOVED);
+  }
+}
