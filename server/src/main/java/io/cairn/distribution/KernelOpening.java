@@ -129,6 +129,9 @@ final class KernelOpening {
     }
     clients.setCapacity(plan.clientBytes());
     kernel.shareHeapWith(clients);
+    if (config.values().isTrue("learner-serves-reads")) {
+      kernel.memberStatus().serveReadsAsLearner();
+    }
     metrics.add(kernel);
     log.info(
         "kvstore restored",

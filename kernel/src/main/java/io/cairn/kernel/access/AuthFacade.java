@@ -66,7 +66,10 @@ public final class AuthFacade implements AuthService {
 
   @Override
   public CompletableFuture<AuthResult> execute(Caller caller, AuthRequest request) {
-    Reason refusal = context.memberStatus().rejectionFor(caller);
+    Reason refusal =
+        request instanceof AuthRequest.Authenticate
+            ? context.memberStatus().rejectionOfRead(caller)
+            : context.memberStatus().rejectionFor(caller);
     if (refusal != null) {
       return StoreFutures.refused(refusal);
     }

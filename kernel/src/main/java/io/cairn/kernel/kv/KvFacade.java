@@ -109,7 +109,7 @@ public final class KvFacade implements KvService {
       Reason refusal =
           request.serializable() || caller == Caller.LOCAL
               ? memberStatus.rejectionWithoutLeader(caller)
-              : memberStatus.rejectionFor(caller);
+              : memberStatus.rejectionOfRead(caller);
       if (refusal == null) {
         refusal = RequestChecks.validate(request);
       }
@@ -124,7 +124,7 @@ public final class KvFacade implements KvService {
   @Override
   public CompletableFuture<RangeStream> rangeStream(Caller caller, RangeRequest request) {
     try {
-      Reason refusal = memberStatus.rejectionFor(caller);
+      Reason refusal = memberStatus.rejectionOfRead(caller);
       if (refusal == null) {
         refusal = RequestChecks.validateStream(request);
       }
@@ -199,7 +199,10 @@ public final class KvFacade implements KvService {
   @Override
   public CompletableFuture<TxnResult> txn(Caller caller, TxnRequest request) {
     try {
-      Reason refusal = memberStatus.rejectionFor(caller);
+      Reason refusal =
+          memberStatus.isLearner() && RequestChecks.isReadOnly(request)
+              ? memberStatus.rejectionOfRead(caller)
+              : memberStatus.rejectionFor(caller);
       if (refusal != null) {
         return StoreFutures.refused(refusal);
       }

@@ -32,6 +32,7 @@ public final class MemberStatus {
   // Written by the apply lane, read by any thread; the values are independent.
   private volatile Leadership leadership = Leadership.NONE;
   private volatile boolean learner;
+  private volatile boolean learnerServesReads;
   private final LongAdder leaderChanges = new LongAdder();
 
   /** A member that knows no leader yet. */
@@ -72,6 +73,16 @@ public final class MemberStatus {
    */
   public @Nullable Reason rejectionFor(Caller caller) {
     return learner ? new Reason.NotSupportedForLearner() : rejectionWithoutLeader(caller);
+  }
+
+  /** The check that precedes linearizable reads, watches and logins. */
+  public @Nullable Reason rejectionOfRead(Caller caller) {
+    return learnerServesReads ? rejectionWithoutLeader(caller) : rejectionFor(caller);
+  }
+
+  /** Lets this member serve linearizable reads, watches and logins while it is a learner. */
+  public void serveReadsAsLearner() {
+    learnerServesReads = true;
   }
 
   /** The check that precedes the requests that a learner serves. */

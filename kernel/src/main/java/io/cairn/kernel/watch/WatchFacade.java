@@ -95,7 +95,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
 
   @Override
   public WatchStream open(Caller caller, Runnable wake) {
-    Reason refusal = memberStatus.rejectionFor(caller);
+    Reason refusal = memberStatus.rejectionOfRead(caller);
     if (refusal != null) {
       throw new StoreException(refusal);
     }
