@@ -19,12 +19,17 @@ final class FileContent {
   /** A write that may still be lost, or that a failed sync has lost for good. */
   static final class Pending {
     final Write write;
+
+    /** A task runs at once, so this is in the future if the task has synced before. */
+    final long writtenAtNanos;
+
     boolean lost;
 
     /** The completion time of the sync that makes the write durable. */
     long durableAtNanos = Long.MAX_VALUE;
 
-    Pending(Write write) {
+    Pending(Write write, long writtenAtNanos) {
+      this.writtenAtNanos = writtenAtNanos;
       this.write = write;
     }
   }
@@ -43,14 +48,14 @@ final class FileContent {
     return result;
   }
 
-  void write(Write write) {
+  void write(Write write, long nowNanos) {
     if (write.sizeAfter() < size) {
       // Truncated bytes must read as zeros if the file grows again.
       Arrays.fill(now, (int) write.sizeAfter(), size, (byte) 0);
     }
     now = put(now, write);
     size = (int) write.sizeAfter();
-    pending.add(new Pending(write));
+    pending.add(new Pending(write, nowNanos));
   }
 
   void makeDurable(Write write) {

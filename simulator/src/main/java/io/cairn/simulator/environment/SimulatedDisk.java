@@ -171,7 +171,7 @@ public final class SimulatedDisk implements Disk {
         cutSyncs++;
       }
       for (FileContent.Pending pending : content.pending) {
-        if (!pending.lost && failure.spares()) {
+        if (!pending.lost && failure.spares() && pending.writtenAtNanos <= queue.now()) {
           content.makeDurable(failure.leavesOf(pending.write, content));
         }
       }
@@ -231,7 +231,7 @@ public final class SimulatedDisk implements Disk {
     copy.files.forEach((name, bytes) -> {
       FileContent content = new FileContent();
       FileContent.Write all = new FileContent.Write(0, bytes, bytes.length());
-      content.write(all);
+      content.write(all, queue.now());
       content.makeDurable(all);
       content.pending.clear();
       names.put(name, content);
@@ -411,7 +411,8 @@ public final class SimulatedDisk implements Disk {
       byte[] bytes = new byte[length];
       source.get(bytes);
       content.write(
-          new FileContent.Write(at, Bytes.of(bytes), Math.max(content.size, at + length)));
+          new FileContent.Write(at, Bytes.of(bytes), Math.max(content.size, at + length)),
+          queue.now());
       // The power may fail in the middle of the write, so a part of it may reach the medium.
       operation();
     }
@@ -420,7 +421,7 @@ public final class SimulatedDisk implements Disk {
     public void truncate(long size) throws IOException {
       checkOpen();
       checkSpace(size - content.size);
-      content.write(new FileContent.Write(0, Bytes.EMPTY, size));
+      content.write(new FileContent.Write(0, Bytes.EMPTY, size), queue.now());
     }
 
     @Override
