@@ -95,7 +95,7 @@ final class CallDeadlines {
       return nanos - loop.ticker().nanoTime();
     }
 
-    /** Removing twice is harmless. */
+    /** Removes the deadline. Removing it twice is harmless. */
     void remove() {
       previous.next = next;
       next.previous = previous;

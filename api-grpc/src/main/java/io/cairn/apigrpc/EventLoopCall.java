@@ -112,7 +112,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     return false;
   }
 
-  /** The client will send no more messages. */
+  /** Called when the client will send no more messages. */
   abstract void halfClosed();
 
   /**
@@ -313,7 +313,7 @@ abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Calle
     }
   }
 
-  /** The client accepts more output. */
+  /** Called when the client accepts more output. */
   @Override
   public void onReady() {
     if (closed) {

@@ -270,7 +270,9 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
         return grantedBytes - http2.encoder().flowController().windowSize(stream);
       }
 
-      /** The reset fails the queued writes, upon which grpc-java ends the call. */
+      /**
+       * Resets the stream. That fails the queued writes, after which grpc-java cancels the call.
+       */
       @Override
       public void cutOff() {
         ChannelHandlerContext context = channel.pipeline().context(http2);

@@ -51,7 +51,7 @@ final class HealthCalls {
       ClusterService cluster, Caller caller) {
     // Credentials do not matter here, not even invalid ones.
     Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
-    // Of the calls that learners refuse, this is the cheapest.
+    // This is the cheapest call that a learner refuses.
     return cluster
         .list(anonymous, false)
         .thenApply(members -> ServingStatus.SERVING)

@@ -84,7 +84,7 @@ final class RequestReader {
     deliver();
   }
 
-  /** The call wants {@code count} more messages. It gets none before this returns. */
+  /** Requests {@code count} more messages. None is delivered before this method returns. */
   void request(int count) {
     wanted += count;
     if (!held.isEmpty() && !isDelivering) {

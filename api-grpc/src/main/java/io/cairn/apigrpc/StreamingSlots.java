@@ -77,7 +77,7 @@ final class StreamingSlots {
     }
 
     /**
-     * Sending has begun: from now on the client determines how long others wait.
+     * Called when sending begins. From then on, the client determines how long others wait.
      *
      * @param cutOff ends the call; runs on any event loop
      */
@@ -87,14 +87,14 @@ final class StreamingSlots {
       }
     }
 
-    /** The client has read a part. */
+    /** Called when the client has read a part. */
     void progressed() {
       synchronized (StreamingSlots.this) {
         parts++;
       }
     }
 
-    /** The call has ended. */
+    /** Called when the call has ended. */
     void end() {
       Slot next;
       synchronized (StreamingSlots.this) {

@@ -82,8 +82,8 @@ final class WatchMemoryLimiter {
   }
 
   /**
-   * A piece was passed to the network, or, with a negative number, accepted by the operating
-   * system.
+   * Counts a piece that was passed to the network. A negative number means that the operating
+   * system has accepted it.
    */
   void addPiece(int bytes) {
     pieceBytes.addAndGet(bytes);

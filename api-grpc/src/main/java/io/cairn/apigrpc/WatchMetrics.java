@@ -37,7 +37,7 @@ final class WatchMetrics {
       begunNanos = System.nanoTime();
     }
 
-    /** A message has been written. */
+    /** Called when a message has been written. */
     void sent(WatchMessage message) {
       switch (message) {
         case WatchMessage.Events changes -> {
@@ -50,7 +50,7 @@ final class WatchMetrics {
       }
     }
 
-    /** All messages of the turn have been handed to the network. */
+    /** Called when all messages of the turn have been handed to the network. */
     void end() {
       int messages = responseCount + controlCount + progressCount;
       if (messages == 0) {

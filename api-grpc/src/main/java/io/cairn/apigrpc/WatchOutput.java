@@ -27,7 +27,7 @@ final class WatchOutput {
     /** Reads the events of the latest message again. */
     CompletionStage<List<Bytes>> readAgain();
 
-    /** More can be written. */
+    /** Continues writing when the stream accepts more output. */
     void goOn();
 
     /** Counts a message of this size when sending begins. */
@@ -44,7 +44,7 @@ final class WatchOutput {
 
   private int pieceBytesMax;
 
-  /** The operating system has not accepted the last piece. */
+  /** Whether the operating system has yet to accept the last piece. */
   private boolean writing;
 
   /** The message that did not fit into the last piece. */
@@ -179,7 +179,10 @@ final class WatchOutput {
     source.goOn();
   }
 
-  /** The call has ended. A message that is not complete ends with a reset, which clients notice. */
+  /**
+   * Called when the call has ended. A message that is not complete ends with a reset, which clients
+   * notice.
+   */
   void end() {
     if (rest != null) {
       rest = null;

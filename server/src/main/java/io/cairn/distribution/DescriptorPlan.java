@@ -75,8 +75,8 @@ record DescriptorPlan(int clients, int peers, int engineFiles) {
   void requireEnough() throws StartException {
     if (clients < CLIENTS_MIN) {
       throw new StartException(
-          ("the limit of open files is %d, but a member needs %d; raise it with LimitNOFILE= in the"
-                  + " unit of systemd, or ulimit -n")
+          ("the limit of open files is %d, but a member needs %d; raise it with "
+                  + "LimitNOFILE= in the systemd unit, or ulimit -n")
               .formatted(
                   ProcessLimits.openFiles(),
                   reserved(StorageOptions.OPEN_FILES_MIN, PEERS_MIN) + CLIENTS_MIN));

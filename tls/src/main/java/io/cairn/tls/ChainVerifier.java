@@ -227,7 +227,8 @@ final class ChainVerifier {
       comparisons += (long) constraints.size() * each.names().altNames().size();
       if (comparisons > COMPARISONS_MAX) {
         throw Refusals.of(
-            "x509: too many name constraints in %s for the names of %s; reissue with fewer of them",
+            "x509: too many name constraints in %s for the names of %s; reissue the "
+                + "certificates with fewer constraints or names",
             ca, each);
       }
       constraints.check(each, ca);

@@ -8,8 +8,8 @@ import io.cairn.spi.environment.ThreadSafe;
 @ThreadSafe
 public interface IssuedTokens {
   /**
-   * The entry {@code index} has issued a token to {@code user}. A user without a password stands
-   * for an account of a login plugin.
+   * Called when the entry {@code index} has issued a token to {@code user}. A user without a
+   * password stands for an account of a login plugin.
    */
   void issued(String fingerprint, long index, UserRecord user);
 

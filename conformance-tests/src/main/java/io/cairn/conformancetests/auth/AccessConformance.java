@@ -275,7 +275,7 @@ public abstract class AccessConformance {
 
   @Nested
   @TestsRule(AccessRules.A9)
-  @DisplayName("A9 a token ends with its user, its password and access control")
+  @DisplayName("A9 a token becomes invalid with its user, its password or access control")
   class TokensEnd {
     /** Uses a token once, so that the authenticator may have cached it. */
     private String used(ExaminedAccess access, String token) {

@@ -54,7 +54,10 @@ final class AccessRules {
                   .withMistake(
                       "the command carries the password itself, or a token is stored"
                           + " to survive a restart"),
-              Rule.must(A9, "a token ends with its user, its password and access control")
+              Rule.must(
+                      A9,
+                      "a token becomes invalid when its user is deleted, its password changes "
+                          + "or access control is disabled")
                   .withMistake(
                       "tokens are kept after the password has changed, or after"
                           + " access control was turned off and on"),

@@ -8,18 +8,18 @@ package io.cairn.consensusraft.core;
  * the order of the events.
  */
 public interface CoreObserver {
-  /** The log has been read; the core starts from this state. From {@code start}. */
+  /** Called from {@code start} when the log has been read. The core starts from this state. */
   void recovered(Recovered recovered);
 
-  /** The core has been stepped, and none of the effects has been carried out. Lane raft. */
+  /** Called on the raft lane after a step of the core, before any effect is carried out. */
   void stepped(RaftCore core, Effects effects);
 
-  /** A sync has returned that covers this persist and all before it. Lane log. */
+  /** Called on the log lane when a sync has covered this persist and all before it. */
   void synced(long token);
 
-  /** A message is sent. Lane raft. */
+  /** Called on the raft lane when a message is sent. */
   void leaves(Effects.Outgoing outgoing);
 
-  /** This member has durably recorded the restart count of another member. */
+  /** Called when this member has durably recorded the restart count of another member. */
   void remembers(long member, long boot);
 }

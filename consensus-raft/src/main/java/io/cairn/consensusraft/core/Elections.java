@@ -21,7 +21,7 @@ final class Elections {
     this.replication = replication;
   }
 
-  /** One tick for a member that does not lead. */
+  /** Handles a tick on a member that is not the leader. */
   void tick() {
     state.electionElapsed++;
     if (state.electionElapsed >= state.electionTimeout) {

@@ -75,6 +75,9 @@ public sealed interface Input {
    */
   record Paged(long to, long prevIndex, long prevTerm, List<Entry> entries) implements Input {}
 
-  /** The log on disk has been compacted up to this index, whose term it still knows. */
+  /**
+   * Reports that the log on disk has been compacted up to this index. The log still knows that
+   * entry's term.
+   */
   record LogCut(long index) implements Input {}
 }

@@ -180,7 +180,10 @@ final class Log {
     return stored;
   }
 
-  /** The content of stored entries has been read back; those replaced meanwhile are ignored. */
+  /**
+   * Restores the content of entries that were read back from disk. Entries that were replaced
+   * meanwhile are ignored.
+   */
   void restore(List<Entry> entries) {
     for (Entry entry : entries) {
       if (isStored(entry.index()) && term(entry.index()) == entry.term()) {

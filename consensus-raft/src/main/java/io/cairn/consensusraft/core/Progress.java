@@ -35,15 +35,15 @@ final class Progress {
   long next;
 
   /**
-   * In PROBE: an append is unacknowledged, or the follower does not respond; wait for its next
-   * message.
+   * In PROBE: whether to wait for the follower's next message, because an append is unacknowledged
+   * or the follower does not respond.
    */
   boolean paused;
 
-  /** The follower's entries are being read back from stable storage. */
+  /** Whether the follower's entries are being read back from stable storage. */
   boolean paging;
 
-  /** An append is due even without new entries, because earlier ones may be lost. */
+  /** Whether an append is due even without new entries, because earlier ones may be lost. */
   boolean due;
 
   /**
@@ -53,7 +53,7 @@ final class Progress {
    */
   boolean mayRepeat = true;
 
-  /** A message from the follower has arrived since the last quorum check. */
+  /** Whether a message from the follower has arrived since the last quorum check. */
   boolean active;
 
   /** The commit index that the last append or commit notice carried. */
@@ -96,7 +96,7 @@ final class Progress {
         };
   }
 
-  /** An append that ends with {@code lastIndex} has been sent. */
+  /** Called when an append that ends with {@code lastIndex} has been sent. */
   void sent(long lastIndex, int bytes, boolean empty, long commit) {
     due = false;
     sentCommit = commit;
@@ -115,8 +115,8 @@ final class Progress {
   }
 
   /**
-   * The follower has acknowledged up to {@code index}; {@code cut} is where the leader's log
-   * begins.
+   * Called when the follower has acknowledged up to {@code index}; {@code cut} is where the
+   * leader's log begins.
    */
   void accepted(long index, long cut) {
     boolean news = index > match;
@@ -143,7 +143,10 @@ final class Progress {
     return follows == (other.state == State.REPLICATE) ? match > other.match : follows;
   }
 
-  /** The follower's log does not match at {@code rejected}; {@code guess} is where it may. */
+  /**
+   * Called when the follower's log does not match at {@code rejected}. It may match at {@code
+   * guess}.
+   */
   void rejected(long rejected, long guess) {
     switch (state) {
       case REPLICATE -> {

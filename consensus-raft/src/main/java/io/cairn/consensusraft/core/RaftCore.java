@@ -160,8 +160,8 @@ public final class RaftCore {
   }
 
   /**
-   * The sender has a newer term. If the message is one that only leaders send, the sender leads
-   * that term.
+   * Handles a message with a newer term. If the message is one that only leaders send, the sender
+   * leads that term.
    */
   private void enterNewerTerm(Message message) {
     Message.Header header = message.header();
@@ -191,11 +191,11 @@ public final class RaftCore {
   }
 
   /**
-   * The sender's term is older than this member's. A leader must learn of the newer term: otherwise
-   * a member whose term grew while it was cut off could never rejoin, because it ignores that
-   * leader, and with pre-vote it does not campaign. A candidate must learn of it as well: if it
-   * alone has the newest log, and each campaign raises its term by only one, a cluster in which the
-   * other terms grow as fast would never elect a leader.
+   * Handles a message with an older term. A leader must learn of the newer term: otherwise a member
+   * whose term grew while it was cut off could never rejoin, because it ignores that leader, and
+   * with pre-vote it does not campaign. A candidate must learn of it as well: if it alone has the
+   * newest log, and each campaign raises its term by only one, a cluster in which the other terms
+   * grow as fast would never elect a leader.
    */
   private void answerOldTerm(Message message) {
     long from = message.header().from();

@@ -96,7 +96,7 @@ final class ReadIndexQueue {
     waitingRemotes = remotes;
   }
 
-  /** The round is confirmed; the reads that it serves may proceed at its index. */
+  /** Called when the round is confirmed; the reads that it serves may proceed at its index. */
   void finish(CoreState state) {
     finish(state, roundIndex);
   }
@@ -114,7 +114,7 @@ final class ReadIndexQueue {
     servedRemotes.clear();
   }
 
-  /** The leader has changed or is unknown: all waiting reads are dropped. */
+  /** Drops all waiting reads, because the leader has changed or is unknown. */
   void leaderLost(EffectsBuilder out) {
     for (Object origin : served) {
       out.drop(origin, Effects.DropReason.LEADER_CHANGED);

@@ -97,7 +97,7 @@ final class Replication {
     }
   }
 
-  /** One tick of the leader. */
+  /** Handles a tick on the leader. */
   void tick(Leader leader) {
     state.electionElapsed++;
     if (state.electionElapsed >= state.settings.electionTicks()) {
@@ -195,7 +195,7 @@ final class Replication {
     }
   }
 
-  /** A membership change has been applied. */
+  /** Called when a membership change has been applied. */
   void followConfiguration(Leader leader, boolean active) {
     leader.followers.removeIf(progress -> state.configuration.find(progress.id) == null);
     int position = 0;

@@ -128,14 +128,14 @@ public final class IncarnationGuard {
     }
   }
 
-  /** A member has accepted a connection from this one. */
+  /** Called when a member has accepted a connection from this one. */
   public void acceptedBy(long member) {
     refusing.remove(member);
   }
 
   /**
-   * A peer refuses this member, because it has seen a later state of this data directory, or
-   * another directory.
+   * Called when a peer refuses this member, because it has seen a later state of this data
+   * directory, or another directory.
    *
    * <p>One refusal by a known member is enough: the others may have been disconnected, and would
    * accept votes of this member once the refusing one has failed. Until this member has found its

@@ -207,7 +207,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return null;
   }
 
-  /** A connection with this run of a member has been established. */
+  /** Called when a connection with this run of a member has been established. */
   public void met(long member, long incarnation, long boot) {
     met(member, incarnation, boot, 0);
   }
@@ -284,7 +284,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return Optional.ofNullable(seen.get(member));
   }
 
-  /** A member has reported to this leader that it holds committed entries up to an index. */
+  /**
+   * Called when a member has reported to this leader that it holds committed entries up to an
+   * index.
+   */
   public synchronized void acknowledged(long member, long index) {
     Seen known = seen.get(member);
     Long boot = heard.get(member);

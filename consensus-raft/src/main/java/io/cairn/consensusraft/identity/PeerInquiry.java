@@ -29,7 +29,7 @@ public final class PeerInquiry {
     this.ticksLeft = electionTicks / 2;
   }
 
-  /** A heartbeat interval has passed. */
+  /** Called when a heartbeat interval has passed. */
   public void tick() {
     if (ticksLeft > 0) {
       ticksLeft--;

@@ -186,9 +186,10 @@ public final class Inbox {
   }
 
   /**
-   * The lane has processed the items that it took; it is scheduled again if more have arrived.
+   * Called when the lane has processed the items that it took. It is scheduled again if more have
+   * arrived.
    *
-   * @param nowPatient event kinds that do not wake the lane by themselves
+   * @param nowPatient the kinds of events that need not wake the lane
    */
   public void drained(WakeUpPolicy nowPatient) {
     boolean more = false;

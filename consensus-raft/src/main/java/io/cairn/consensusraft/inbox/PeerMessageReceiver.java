@@ -65,7 +65,7 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     return known == null ? null : known.refuses(member, incarnation, boot, evidence);
   }
 
-  /** A connection with this run of a member has been established. */
+  /** Called when a connection with this run of a member has been established. */
   public void met(long member, long incarnation, long boot) {
     PeerIncarnations known = records;
     if (known != null) {

@@ -42,7 +42,7 @@ public final class CommittedRun {
       return inForce;
     }
 
-    /** A snapshot with its own membership replaces the state. */
+    /** Called when a snapshot with its own membership replaces the state. */
     void replace(Configuration other) {
       inForce = other;
     }

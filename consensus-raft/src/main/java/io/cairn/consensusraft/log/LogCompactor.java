@@ -84,13 +84,16 @@ public final class LogCompactor {
     this.kept = kept;
   }
 
-  /** A snapshot is being sent to a member, which will need the entries after those applied now. */
+  /**
+   * Called when a snapshot is being sent to a member, which will need the entries after those
+   * applied now.
+   */
   public void pin(long member) {
     pinned.computeIfAbsent(member, _ -> new Pin(core.applied())).sending = true;
   }
 
   /**
-   * The transfer has ended.
+   * Called when the transfer has ended.
    *
    * @param index where the member continues, 0 if the transfer failed
    */

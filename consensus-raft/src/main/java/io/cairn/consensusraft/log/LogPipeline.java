@@ -104,7 +104,7 @@ public final class LogPipeline {
     return result;
   }
 
-  /** A lane has finished its work. */
+  /** Called when a lane has finished its work. */
   public void done() {
     inFlight--;
   }

@@ -26,7 +26,7 @@ public final class LogSealer {
     this.lastPersistNanos = time.nanos();
   }
 
-  /** A write is about to begin. */
+  /** Called when a write is about to begin. */
   public void persisting() {
     lastPersistNanos = time.nanos();
     due = true;

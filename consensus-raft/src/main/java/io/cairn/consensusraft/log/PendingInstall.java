@@ -70,7 +70,7 @@ public final class PendingInstall {
     return receivedSnapshot.point().index();
   }
 
-  /** Everything up to a token is durable. */
+  /** Called when everything up to a token is durable. */
   public void durable(long durableToken) {
     ReceivedSnapshot receivedSnapshot = recorded;
     if (receivedSnapshot != null && token <= durableToken) {

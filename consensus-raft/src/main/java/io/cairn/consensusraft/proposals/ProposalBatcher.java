@@ -87,7 +87,7 @@ public final class ProposalBatcher {
     return batch;
   }
 
-  /** The core has appended a batch, and its log ends at {@code lastIndex}. */
+  /** Called when the core has appended a batch, and its log ends at {@code lastIndex}. */
   public void taken(long lastIndex) {
     if (leads && lastIndex > commit) {
       ends.addLast(lastIndex);

@@ -41,7 +41,10 @@ public final class ProposalForwarder {
     final PendingProposal proposal;
     final long term;
 
-    /** Entries of its term without a known origin were applied; the proposal may be one of them. */
+    /**
+     * Whether entries of its term were applied without a known origin. The proposal may be one of
+     * them.
+     */
     boolean uncertain;
 
     Sent(PendingProposal proposal, long term) {
@@ -188,7 +191,8 @@ public final class ProposalForwarder {
   }
 
   /**
-   * A snapshot has replaced entries that this member did not see; any proposal may be among them.
+   * Called when a snapshot has replaced entries that this member did not see; any proposal may be
+   * among them.
    */
   void passedOver() {
     sent.values().forEach(proposal -> proposal.uncertain = true);

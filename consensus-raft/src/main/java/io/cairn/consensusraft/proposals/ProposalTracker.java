@@ -89,7 +89,7 @@ public final class ProposalTracker {
     proposal.dropped(reason);
   }
 
-  /** The core has not appended the proposal of {@code drop}. */
+  /** Called when the core has not appended the proposal of {@code drop}. */
   public void notAppended(Dropped drop) {
     switch (drop.reason()) {
       case NOT_LEADER -> waiting.addLast(waitingOf(drop.origin()));
@@ -101,7 +101,7 @@ public final class ProposalTracker {
     }
   }
 
-  /** Entries were removed from the core's log before they were applied. */
+  /** Called when entries were removed from the core's log before they were applied. */
   public void entriesLost(List<Dropped> lost) {
     long from = Long.MAX_VALUE;
     for (Dropped drop : lost) {
@@ -131,7 +131,10 @@ public final class ProposalTracker {
     }
   }
 
-  /** A snapshot replaces the log up to {@code index}, whose entries this member did not see. */
+  /**
+   * Called when a snapshot replaces the log up to {@code index}, whose entries this member did not
+   * see.
+   */
   public void overtakenBy(long index) {
     proposalForwarder.passedOver();
     for (Iterator<Displaced> i = displaced.iterator(); i.hasNext(); ) {
@@ -163,7 +166,7 @@ public final class ProposalTracker {
     return entry.index() > abandonedThrough ? origin : null;
   }
 
-  /** The leader has refused a forwarded proposal. */
+  /** Called when the leader has refused a forwarded proposal. */
   public void refused(PeerMessage.Refused refused) {
     PendingProposal own = proposalForwarder.refused(refused);
     if (own == null) {
@@ -221,7 +224,7 @@ public final class ProposalTracker {
     return inputs;
   }
 
-  /** Entries are about to be persisted: the request timeout of their proposals begins. */
+  /** Starts the request timeout for the proposals of entries that are about to be persisted. */
   public void watch(List<Entry> entries) {
     for (int i = entries.size() - 1; i >= 0; i--) {
       if (isLocal(entries.get(i).origin())) {

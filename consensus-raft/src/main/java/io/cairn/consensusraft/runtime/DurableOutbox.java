@@ -35,7 +35,7 @@ final class DurableOutbox {
     }
   }
 
-  /** Everything up to {@code token} is durable. */
+  /** Releases the messages that waited for persists up to {@code token}. */
   void durable(long token) {
     durableToken = Math.max(durableToken, token);
     // Tokens ascend in the order of sending.

@@ -176,7 +176,9 @@ final class RaftLoop {
       long electionNanos,
       LogCompactor.Kept kept) {}
 
-  /** The first step. A single member campaigns, wins and applies its whole log within the call. */
+  /**
+   * Runs the first step. A single member campaigns, wins and applies its whole log within the call.
+   */
   void begin() {
     run(List.of());
   }
@@ -228,7 +230,7 @@ final class RaftLoop {
             isPatient && core.awaitsReadIndex()));
   }
 
-  /** A heartbeat interval has passed. */
+  /** Called when a heartbeat interval has passed. */
   void tick() {
     // Events that could wait are processed at the latest now.
     drain(true);

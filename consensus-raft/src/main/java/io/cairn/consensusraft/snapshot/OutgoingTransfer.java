@@ -60,7 +60,7 @@ final class OutgoingTransfer {
     lastSentNanos = now;
   }
 
-  /** The receiver has acknowledged everything before {@code next}. */
+  /** Called when the receiver has acknowledged everything before {@code next}. */
   void taken(long next, long now) {
     lastNewsNanos = now;
     while (!unacknowledged.isEmpty() && unacknowledged.getFirst().sequence < next) {

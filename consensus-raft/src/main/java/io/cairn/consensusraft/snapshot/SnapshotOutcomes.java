@@ -8,11 +8,15 @@ import io.cairn.spi.environment.ThreadSafe;
 /** Receives the outcome of transfers. Called on the exchange's lane; must not block. */
 @ThreadSafe
 public interface SnapshotOutcomes {
-  /** {@code member} has installed a snapshot at {@code index}; 0 if the transfer failed. */
+  /**
+   * Reports that {@code member} has installed a snapshot at {@code index}, which is 0 if the
+   * transfer failed.
+   */
   void sent(long member, long index);
 
   /**
-   * A snapshot has arrived. {@link SnapshotTransfers#installed} or {@code ignored} has to follow.
+   * Called when a snapshot has arrived. {@link SnapshotTransfers#installed} or {@code ignored} has
+   * to follow.
    */
   void arrived(ReceivedSnapshot receivedSnapshot);
 

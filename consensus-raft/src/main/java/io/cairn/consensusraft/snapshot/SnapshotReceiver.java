@@ -130,7 +130,7 @@ final class SnapshotReceiver {
   }
 
   /**
-   * The raft lane has decided on the received snapshot.
+   * Called when the raft lane has decided on the received snapshot.
    *
    * @param reached whether this member's state is at least as new as the snapshot
    */
@@ -184,7 +184,7 @@ final class SnapshotReceiver {
     }
   }
 
-  /** The sender has aborted a transfer. */
+  /** Called when the sender has aborted a transfer. */
   void onCancelled(long from, SnapshotMessage.Cancelled cancelled) {
     IncomingTransfer current = incomingTransfer;
     if (current != null && current.from == from && current.transfer == cancelled.transfer()) {

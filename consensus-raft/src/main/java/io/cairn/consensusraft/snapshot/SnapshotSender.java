@@ -251,7 +251,7 @@ final class SnapshotSender {
     scheduler.after(PAUSE_NANOS, lane.get(), () -> outcomes.sent(member, 0));
   }
 
-  /** The receiver has aborted a transfer. */
+  /** Called when the receiver has aborted a transfer. */
   void onCancelled(long from, SnapshotMessage.Cancelled cancelled) {
     OutgoingTransfer outgoingTransfer = find(from, cancelled.transfer());
     if (outgoingTransfer != null) {

@@ -92,7 +92,7 @@ public final class SnapshotTransfers {
     });
   }
 
-  /** This member no longer leads: ends outgoing transfers. */
+  /** Aborts outgoing transfers, because this member is no longer the leader. */
   public void stopSending() {
     if (!lane.isCreated()) {
       return;
@@ -100,13 +100,13 @@ public final class SnapshotTransfers {
     lane.execute(() -> sender.endAll("the sender is no longer the leader"));
   }
 
-  /** A received snapshot has been installed. */
+  /** Called when a received snapshot has been installed. */
   public void installed(ReceivedSnapshot receivedSnapshot) {
     lane.execute(() -> receiver.finish(receivedSnapshot, true));
   }
 
   /**
-   * A received snapshot is not needed.
+   * Called when a received snapshot is not needed.
    *
    * @param reached whether this member has reached its position by itself
    */
@@ -117,7 +117,7 @@ public final class SnapshotTransfers {
     });
   }
 
-  /** A message has arrived. */
+  /** Called when a message has arrived. */
   public void received(long from, Bytes bytes) {
     if (waitingBytes.get() > WAITING_BYTES_MAX) {
       return;

@@ -35,7 +35,9 @@ final class TransferThrottle {
     return nextNanos - now;
   }
 
-  /** A part of {@code bytes} was produced between {@code begun} and {@code now}, and is sent. */
+  /**
+   * Accounts for a part of {@code bytes} that was produced between {@code begun} and {@code now}.
+   */
   void sent(long bytes, long begun, long now) {
     if (bytesPerSecondMax > 0) {
       double bound = bytes * SECOND / bytesPerSecondMax;

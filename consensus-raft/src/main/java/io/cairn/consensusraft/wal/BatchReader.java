@@ -11,7 +11,7 @@ final class BatchReader {
   /** Receives the frames of a batch. */
   interface Frames {
     /**
-     * One frame.
+     * Receives one frame.
      *
      * @param payload positioned at the payload and limited to it
      */

@@ -4,7 +4,9 @@ package io.cairn.consensusraft.wal;
 import io.cairn.spi.environment.DiskFile;
 import java.io.IOException;
 
-/** A sync that makes a prefix of the log durable. It may run on any thread, while writes go on. */
+/**
+ * A sync that makes a prefix of the log durable. It may run on any thread, while writes continue.
+ */
 public final class PendingSync {
   private final DiskFile file;
   private final Position end;

@@ -114,7 +114,7 @@ final class WalReader {
       return !entries.isEmpty() && bytes >= bytesMax;
     }
 
-    /** Entries after {@code index} are void in everything read from here on. */
+    /** Ignores entries after {@code index} in everything that is read from now on. */
     void limitTo(long index) {
       last = index;
     }

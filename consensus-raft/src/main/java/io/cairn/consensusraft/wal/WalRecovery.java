@@ -198,7 +198,8 @@ final class WalRecovery implements AutoCloseable {
   }
 
   /**
-   * All entries after the compacted index must be there: segments before the first one may be lost.
+   * Checks that no entry after the compacted index is missing, as it would be if the oldest segment
+   * were lost.
    */
   private void checkComplete() throws WalDamagedException {
     if (usedSegments.isEmpty() || replay.isComplete()) {

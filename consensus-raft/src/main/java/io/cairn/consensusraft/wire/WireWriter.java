@@ -37,14 +37,14 @@ final class WireWriter {
     buffer[size++] = (byte) value;
   }
 
-  /** Eight bytes: for ids, which are large. */
+  /** Writes eight bytes. This suits IDs, which are large. */
   void writeLong(long value) {
     reserve(8);
     LONGS.set(buffer, size, value);
     size += 8;
   }
 
-  /** Seven bits per byte: for terms, indexes and lengths, which are small. */
+  /** Writes seven bits per byte. This suits terms, indexes and lengths, which are small. */
   void writeVarint(long value) {
     reserve(VARINT_BYTES_MAX);
     long rest = value;
@@ -55,7 +55,7 @@ final class WireWriter {
     buffer[size++] = (byte) rest;
   }
 
-  /** The length, then the bytes. */
+  /** Writes the length, followed by the bytes. */
   void writeBytes(Bytes bytes) {
     reserve(VARINT_BYTES_MAX + bytes.length());
     writeVarint(bytes.length());

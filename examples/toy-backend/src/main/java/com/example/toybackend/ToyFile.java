@@ -32,8 +32,8 @@ import java.util.zip.ZipException;
 
 /**
  * The file with everything as of the last barrier, in the format of gzip, which ends with a
- * checksum. It is written beside the old one, synced, and renamed, so there always is a whole one
- * (S4).
+ * checksum. It is written next to the old one, synced, and renamed, so a complete file always
+ * exists (S4).
  */
 record ToyFile(Path directory, Path content, DirectoryLock lock) {
   /** Takes the directory for one engine alone (S9). */

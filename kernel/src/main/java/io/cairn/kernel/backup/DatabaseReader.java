@@ -64,7 +64,7 @@ public final class DatabaseReader {
   /**
    * Opens a file after checking the digest that follows it.
    *
-   * @throws BackupException also if there is no digest
+   * @throws BackupException if the digest is wrong or missing
    */
   public static DatabaseReader openVerified(DatabaseBytes file) throws IOException {
     return open(file, true);

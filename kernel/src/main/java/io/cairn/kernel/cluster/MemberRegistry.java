@@ -44,7 +44,7 @@ public final class MemberRegistry {
   /** Called for each change, on the apply lane; must be short. */
   @FunctionalInterface
   public interface Listener {
-    /** The membership has changed from {@code before} to {@code after}. */
+    /** Called when the membership has changed from {@code before} to {@code after}. */
     void changed(Membership before, Membership after);
   }
 

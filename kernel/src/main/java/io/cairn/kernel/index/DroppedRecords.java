@@ -10,6 +10,9 @@ package io.cairn.kernel.index;
  */
 @FunctionalInterface
 public interface DroppedRecords {
-  /** The record of this revision has become unreachable and may be deleted from the engine. */
+  /**
+   * Called when the record of this revision has become unreachable and may be deleted from the
+   * engine.
+   */
   void dropped(long main, int sub, boolean tombstone);
 }

@@ -248,7 +248,9 @@ final class LoadRun {
     }
   }
 
-  /** Stable, like the other sorts. At this depth the keys are long, and there are few of them. */
+  /**
+   * Sorts stably, like the other sorts. At this depth the keys are long, and there are few of them.
+   */
   private void sortByComparing(int from, int to, int depth) {
     Integer[] records = new Integer[to - from];
     for (int i = from; i < to; i++) {

@@ -46,13 +46,13 @@ public final class LeaseRegistry {
 
   /** Called for each change, on the apply lane, before it is published. */
   public interface Listener {
-    /** A lease was granted. */
+    /** Called when a lease was granted. */
     void granted(Lease lease);
 
-    /** A lease was revoked; the same entry deletes its keys. */
+    /** Called when a lease was revoked; the same entry deletes its keys. */
     void revoked(long id);
 
-    /** The remaining time of a lease was recorded, or a checkpoint was reverted. */
+    /** Called when the remaining time of a lease was recorded, or a checkpoint was reverted. */
     void checkpointed(Lease lease);
   }
 
@@ -66,7 +66,7 @@ public final class LeaseRegistry {
   }
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Guarded by itself.
+  // Guarded by its own lock.
   private final TreeMap<Long, Entry> leases = new TreeMap<>();
 
   /** Adds a listener. Call it before the first entry is applied. */

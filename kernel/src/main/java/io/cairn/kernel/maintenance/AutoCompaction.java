@@ -48,7 +48,7 @@ public final class AutoCompaction {
     /** The compact revision to propose now, 0 for none. */
     long wanted(long revision);
 
-    /** The compact revision is at least {@code revision} now. */
+    /** Records that the compact revision is at least {@code revision}. */
     void reached(long revision);
   }
 

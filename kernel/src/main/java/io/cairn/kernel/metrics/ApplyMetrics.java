@@ -46,12 +46,12 @@ public final class ApplyMetrics {
     }
   }
 
-  /** A batch begins. */
+  /** Called when a batch begins. */
   public void begin() {
     begunNanos = time.nanos();
   }
 
-  /** An entry of the batch has been applied. */
+  /** Called when an entry of the batch has been applied. */
   public void applied(OperationKind kind, boolean success) {
     Entries ofKind = Objects.requireNonNull(batch.get(kind));
     if (success) {
@@ -62,7 +62,7 @@ public final class ApplyMetrics {
     entries++;
   }
 
-  /** The batch has ended. */
+  /** Called when the batch has ended. */
   public void end() {
     if (entries == 0) {
       return;

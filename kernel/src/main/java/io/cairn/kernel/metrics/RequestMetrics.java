@@ -91,7 +91,7 @@ public final class RequestMetrics {
     call.onEnd(() -> backups.record(time.nanos() - begun));
   }
 
-  /** A proposal failed, and as far as this member knows was not applied. */
+  /** Counts a proposal that failed and, as far as this member knows, was not applied. */
   public void proposalFailed() {
     failedProposals.increment();
   }

@@ -90,7 +90,7 @@ public final class ProposalTraces implements ProposalObserver {
     return CompletableFuture.completedFuture(new PeerAnswer.NotNow());
   }
 
-  /** A command of another member has been applied here. */
+  /** Called when a command of another member has been applied here. */
   public void applied(long requestId) {
     if (tracer.isOn()) {
       applied.set(appliedCount++ & (APPLIED_KNOWN - 1), requestId);

@@ -20,9 +20,9 @@ public final class RecentView {
   private final RecentChunk[] chunks;
 
   /**
-   * The chunks' arrays. Each view lists them anew: a list that many views share would be promoted
-   * to the old generation, and keep dropped arrays in the heap until the garbage collector's next
-   * marking.
+   * The chunks' arrays. Each view makes its own list: a list that many views share would be
+   * promoted to the old generation, and keep dropped arrays in the heap until the garbage
+   * collector's next marking.
    */
   private final byte[][] arrays;
 

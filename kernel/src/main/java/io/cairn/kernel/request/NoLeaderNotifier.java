@@ -21,7 +21,7 @@ public final class NoLeaderNotifier {
   private final Scheduler scheduler;
   private final Lane lane;
   private final long electionNanos;
-  // Guarded by itself; as many as there are streams.
+  // Guarded by its own lock. It has at most one element per stream.
   private final Set<Runnable> waiting = new LinkedHashSet<>();
 
   // Owned by the lane.

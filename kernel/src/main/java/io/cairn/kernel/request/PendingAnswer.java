@@ -65,7 +65,7 @@ public class PendingAnswer<R> extends CompletableFuture<R> implements Proposal {
   /** Called for metrics before the future is completed with a result or a refusal. */
   void applied() {}
 
-  /** The proposal has failed, and as far as this member knows was not applied. */
+  /** Called when the proposal has failed and, as far as this member knows, was not applied. */
   void failed() {}
 
   @Override

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface ProposalObserver {
   /**
-   * A command is about to be proposed, on the thread that proposes it.
+   * Called when a command is about to be proposed, on the thread that proposes it.
    *
    * @param requestId the id in its envelope
    * @param answer completes with its result

@@ -24,7 +24,7 @@ final class ContentDigest {
     }
   }
 
-  /** The rows of {@code table} come next. */
+  /** Starts the rows of {@code table}. */
   void begin(Table table) {
     sha.update(table.name().getBytes(StandardCharsets.US_ASCII));
     sha.update((byte) 0);

@@ -19,13 +19,13 @@ final class ConvergenceMonitor {
   private long bytesOfRoundBefore = Long.MAX_VALUE;
   private boolean lost;
 
-  /** The first round begins, at a state of {@code revision}. */
+  /** Called when the first round begins, at a state of {@code revision}. */
   void begin(long revision) {
     goal = revision;
   }
 
   /**
-   * A part of {@code length} bytes has been sent.
+   * Called when a part of {@code length} bytes has been sent.
    *
    * @param last the revision of the last record in it
    * @param revision the current revision of the state

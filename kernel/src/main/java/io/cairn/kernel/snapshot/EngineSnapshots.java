@@ -140,7 +140,7 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
     return next.openAnew(engine);
   }
 
-  /** An incoming transfer has ended without being installed. */
+  /** Called when an incoming transfer has ended without being installed. */
   void abandon(StorageEngine engine, NextEngine.Remains remains) {
     next.leave(engine, remains, statePublisher.state());
   }

@@ -87,7 +87,7 @@ final class IncomingSnapshot implements SnapshotSink {
     try {
       take(part);
     } catch (StorageException failure) {
-      // The engine refuses to do anything more (S7).
+      // After a failure, the engine refuses all further work (S7).
       remains = remainsOf(failure);
       throw failure;
     }

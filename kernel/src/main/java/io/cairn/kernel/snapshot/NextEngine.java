@@ -186,7 +186,7 @@ final class NextEngine {
     return home.openNext();
   }
 
-  /** The transfer has ended without being installed. */
+  /** Called when the transfer has ended without being installed. */
   void leave(StorageEngine engine, Remains remains, State applied) {
     try {
       switch (remains) {

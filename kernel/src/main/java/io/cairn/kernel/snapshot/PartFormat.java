@@ -38,7 +38,8 @@ final class PartFormat {
   /**
    * The content of a begin part.
    *
-   * @param behind the record after which the sender resumes; null if it begins with the first
+   * @param behind the record after which the sender resumes; null if it starts with the first
+   *     record
    */
   record Begin(long cluster, long sender, @Nullable Bytes behind) {
     Bytes encode() {

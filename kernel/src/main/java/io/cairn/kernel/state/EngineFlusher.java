@@ -330,7 +330,7 @@ public final class EngineFlusher implements FlushedEngine {
     release(done);
   }
 
-  /** Under the lock of commits. */
+  /** Commits the queued batches. The caller holds the commit lock. */
   private void commitQueued() {
     List<Unit> units;
     synchronized (queue) {

@@ -16,8 +16,8 @@ public interface RecordReader {
   @Nullable Bytes tryRead(long main, int sub);
 
   /**
-   * The encoded key-values of many revisions, wherever they are; misses are fetched together and
-   * most stay in the cache. May block: for read lanes only.
+   * Reads the encoded key-values of many revisions from memory or from the engine. Cache misses are
+   * fetched together and most stay in the cache. May block: for read lanes only.
    *
    * @param mains main revisions, of which the first {@code count} are read
    * @param subs the sub revisions that belong to them

@@ -23,7 +23,7 @@ public final class StatePublisher {
   /** Called for every published state. */
   @FunctionalInterface
   public interface Listener {
-    /** {@code after} has replaced {@code before} as the visible state. Apply lane. */
+    /** Called when {@code after} has replaced {@code before} as the visible state. Apply lane. */
     void published(State before, State after);
   }
 
@@ -34,7 +34,8 @@ public final class StatePublisher {
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {}
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Guarded by itself; locked by readers that wait for an index, and by publish if there are any.
+  // Guarded by its own lock, which is taken by readers that wait for an index, and by publish if
+  // there are any.
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
   // Guarded by `waiters`. The number of waiters at which to prune next: twice what the last pruning

@@ -106,7 +106,7 @@ final class CatchUp {
     return events;
   }
 
-  /** The stream has taken the events read for {@code watcher}. */
+  /** Called when the stream has taken the events read for {@code watcher}. */
   void taken(Watcher watcher) {
     synchronized (lock) {
       dropHeld(watcher);

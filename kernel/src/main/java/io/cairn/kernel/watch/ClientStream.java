@@ -174,7 +174,7 @@ final class ClientStream implements WatchStream {
     }
   }
 
-  /** The hub's lane has scheduled the next tick of the progress timer. */
+  /** Called when the hub's lane has scheduled the next tick of the progress timer. */
   void nextTick(Scheduler.Cancellable tick) {
     nextTick = tick;
     if (closed) {

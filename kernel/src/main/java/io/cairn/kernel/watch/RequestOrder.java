@@ -33,7 +33,7 @@ final class RequestOrder {
     /** Continues as {@code identity}. */
     void as(Identity identity);
 
-    /** The caller could not be authenticated. */
+    /** Called when the caller could not be authenticated. */
     void refused(Reason reason);
   }
 

@@ -350,7 +350,7 @@ final class StreamInbox {
     }
   }
 
-  /** The hub's lane: the progress interval has passed. */
+  /** Called on the hub's lane when the progress interval has passed. */
   void tick() {
     synchronized (lock) {
       ticked = true;
@@ -358,7 +358,7 @@ final class StreamInbox {
     wakeUnlessWoken();
   }
 
-  /** The caller of a request has been authenticated; any thread. */
+  /** Called on any thread when the caller of a request has been authenticated. */
   void identified() {
     synchronized (lock) {
       identified = true;
@@ -366,7 +366,7 @@ final class StreamInbox {
     wakeUnlessWoken();
   }
 
-  /** The hub's lane: users, roles or permissions have changed. */
+  /** Called on the hub's lane when users, roles or permissions have changed. */
   void accessChanged() {
     synchronized (lock) {
       accessChanged = true;

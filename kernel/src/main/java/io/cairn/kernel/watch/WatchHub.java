@@ -160,7 +160,7 @@ final class WatchHub {
     stream.nextTick(tick);
   }
 
-  /** Apply lane, after {@code after} has become visible. */
+  /** Called on the apply lane after {@code after} has become visible. */
   private void published(State before, State after) {
     noticeAccess();
     if (after.revision() == before.revision()) {

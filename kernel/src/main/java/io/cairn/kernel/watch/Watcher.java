@@ -54,16 +54,16 @@ final class Watcher {
   /** The first revision that the apply lane notes. */
   long liveFrom;
 
-  /** The stream's queue holds the watcher. */
+  /** Whether the stream's queue holds the watcher. */
   boolean queued;
 
-  /** The catch-up lane is reading for it; the stream's thread skips the watcher. */
+  /** Whether the catch-up lane is reading for it; the stream's thread skips the watcher. */
   boolean fetching;
 
   /** The events that the catch-up lane has read. */
   @Nullable WatchBatch fetched;
 
-  /** It was cancelled, or the stream closed. */
+  /** Whether the watcher was cancelled or its stream has closed. */
   boolean gone;
 
   private long[] noted = NOTHING_NOTED;
@@ -81,13 +81,15 @@ final class Watcher {
   /** The number of changes of that revision that have been sent, if it is sent in fragments. */
   int nextSub;
 
-  /** Compaction has overtaken it; it remains only until the client cancels it. */
+  /**
+   * Whether compaction has overtaken the watcher. It then remains only until the client cancels it.
+   */
   boolean compacted;
 
-  /** It has been sent events since the last tick of the progress timer. */
+  /** Whether the watcher was sent events since the last tick of the progress timer. */
   boolean sentSinceTick;
 
-  /** It gets a progress notification unless it has events to send. */
+  /** Whether the watcher is due a progress notification, unless it has events to send. */
   boolean progressDue;
 
   Watcher(ClientStream stream, long id, KeyRange range, WatchRequest request) {
@@ -241,7 +243,7 @@ final class Watcher {
     return noted[(notedFirst + i) & (noted.length - 1)];
   }
 
-  /** A watcher without noted revisions holds no large array. */
+  /** Clears the noted revisions, and releases their array if it is large. */
   void clearNoted() {
     notedFirst = 0;
     notedCount = 0;

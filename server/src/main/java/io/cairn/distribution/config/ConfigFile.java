@@ -197,7 +197,10 @@ final class ConfigFile {
     return SecurityOptions.contains(name) ? table.find(name) : null;
   }
 
-  /** The proper key wins, so that a file which has both means what it means to etcd. */
+  /**
+   * Applies a synonym unless the proper key is present too, so that a file with both has the same
+   * meaning as in etcd.
+   */
   private void take(Synonym synonym) {
     String name = synonym.option().name();
     if (values.getOrDefault(name, "").isEmpty()) {

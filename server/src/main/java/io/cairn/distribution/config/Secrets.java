@@ -26,7 +26,7 @@ final class Secrets {
             .collect(Collectors.toSet());
   }
 
-  /** The same string for an option, its flag and its variable. */
+  /** Returns a form that is equal for an option, its flag and its variable. */
   private static String plain(String name) {
     return name.toLowerCase(Locale.ROOT).replace('-', '_').replaceFirst("^(_+|etcd_)", "");
   }

@@ -31,7 +31,7 @@ public enum Choice {
     return kind;
   }
 
-  /** What messages call such a plugin. */
+  /** The name of this kind of plugin in messages. */
   public String noun() {
     return noun;
   }

@@ -289,7 +289,7 @@ public final class OrderedCheck {
 
   /**
    * After losing a permission, a user cannot read what is written later: the read must have been
-   * allowed at some moment between its call and its answer.
+   * allowed at some moment between its call and its response.
    */
   private void checkPermission(Operation operation, io.cairn.spi.store.Operation read) {
     long last = access.at(operation.returnedNanos(), 0);

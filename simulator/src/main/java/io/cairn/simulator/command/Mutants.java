@@ -23,7 +23,7 @@ import javax.tools.ToolProvider;
  *
  * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines say how many seeds it
  * may take. A patch that does not apply any more is a failure, too. The copies are compiled into a
- * folder that precedes the class path of a separate process.
+ * directory that precedes the class path of a separate process.
  */
 final class Mutants {
   /** Bugs that need at most this many seeds are tried in normal runs. */

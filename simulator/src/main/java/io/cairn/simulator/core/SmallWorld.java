@@ -205,8 +205,8 @@ final class SmallWorld {
   }
 
   /**
-   * Whether any member has timed out. Until then all voters are equivalent, so the first one to do
-   * so may be called 1.
+   * Whether any member has timed out. Until then the voters are interchangeable, so it is enough to
+   * explore a timeout of member 1.
    */
   private boolean hasBegun() {
     return !Objects.equals(left.get(Scarce.TIMEOUT), bounds.allowed().get(Scarce.TIMEOUT));

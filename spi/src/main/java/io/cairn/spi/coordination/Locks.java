@@ -36,8 +36,8 @@ public final class Locks {
   /**
    * Waits for a lock.
    *
-   * @param lease the lease whose expiry releases the lock; 0 for a new lease of one minute. With
-   *     the lease of a lock that is held or waited for, the request refers to the same lock
+   * @param lease the lease whose expiry releases the lock; 0 for a new lease of one minute. A
+   *     second request with the same name and lease refers to the same lock
    */
   public CompletionStage<Held> lock(Caller caller, Bytes name, long lease) {
     return lock(caller, caller.call(), name, lease);

@@ -12,7 +12,9 @@ public final class MetricRegistry {
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
   /** Adds {@code part} if it publishes metrics and has not been added. */
-  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different parts.
+  @SuppressWarnings(
+      "ReferenceEquality") // Compare by identity, because equal sources may measure different
+  // parts.
   public void add(Object part) {
     if (part instanceof MetricSource source && sources.stream().noneMatch(each -> each == part)) {
       sources.add(source);

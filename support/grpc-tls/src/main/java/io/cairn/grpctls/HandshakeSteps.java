@@ -82,7 +82,10 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
     connection.fireChannelRead(message);
   }
 
-  /** The handshake has succeeded; the handlers that are added next decide about half-closure. */
+  /**
+   * Called when the handshake has succeeded; the handlers that are added next decide about
+   * half-closure.
+   */
   void succeeded() {
     hasSucceeded = true;
     memory.close();

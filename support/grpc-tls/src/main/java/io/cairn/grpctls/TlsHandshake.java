@@ -25,10 +25,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
   /** Receives the result of a handshake once, on the event loop of the connection. */
   interface Outcome {
-    /** The handshake succeeded; the next handler takes over. */
+    /** Called when the handshake succeeded; the next handler takes over. */
     void succeeded(Channel connection);
 
-    /** The handshake failed; the callee closes the connection. */
+    /** Called when the handshake failed; the callee closes the connection. */
     void failed(ChannelHandlerContext connection, Throwable cause);
   }
 

@@ -7,18 +7,24 @@ import java.util.List;
 /** The application on the client or server side of one connection. */
 @OnLane("event loop of the connection")
 public sealed interface Endpoint {
-  /** The connection is closing because of an internal error, not one of the peer or the network. */
+  /**
+   * Called when the connection is closing because of an internal error, not one of the peer or the
+   * network.
+   */
   void failed(Throwable failure);
 
-  /** The connection has closed. Its streams are closed next. */
+  /** Called when the connection has closed. Its streams are closed next. */
   void closed(String reason);
 
   /** Serves requests. */
   non-sealed interface Server extends Endpoint {
-    /** A request begins. The server listens to {@code stream}, or ends it at once. */
+    /** Called when a request begins. The server listens to {@code stream}, or ends it at once. */
     void open(Http2Stream stream, List<HeaderField> headers);
 
-    /** The connection's memory account has no room for a request. The server ends it at once. */
+    /**
+     * Called when the connection's memory account has no room for a request. The server ends it at
+     * once.
+     */
     default void refuse(Http2Stream stream, List<HeaderField> headers) {
       stream.reset(ErrorCode.REFUSED_STREAM);
     }
@@ -26,10 +32,13 @@ public sealed interface Endpoint {
 
   /** Makes one request. */
   non-sealed interface Client extends Endpoint {
-    /** The client listens to {@code stream}, and writes the headers of its request. */
+    /**
+     * Called when the stream is open. The client then listens to {@code stream} and writes the
+     * headers of its request.
+     */
     void connected(Http2Stream stream);
 
-    /** The headers or, if {@code isLast}, the trailers of the response have arrived. */
+    /** Called when the headers or, if {@code isLast}, the trailers of the response have arrived. */
     void responded(List<HeaderField> fields, boolean isLast);
   }
 }

@@ -25,18 +25,21 @@ import org.jspecify.annotations.Nullable;
 final class FrameReader {
   /** Receives well-formed frames. Arrays are valid until the method returns. */
   interface Listener {
-    /** A header block is complete; {@code fields} is null if the block is too large. */
+    /** Called when a header block is complete; {@code fields} is null if the block is too large. */
     void headers(int stream, @Nullable List<HeaderField> fields, boolean isLast)
         throws ProtocolViolation;
 
-    /** Data has arrived; flow control counts {@code frameBytes}, which include the padding. */
+    /**
+     * Called when data has arrived; flow control counts {@code frameBytes}, which include the
+     * padding.
+     */
     void data(int stream, Bytes data, int frameBytes, boolean isLast) throws ProtocolViolation;
 
     void reset(int stream) throws ProtocolViolation;
 
     void setting(int identifier, long value) throws ProtocolViolation;
 
-    /** All settings of a frame have been delivered. */
+    /** Called when all settings of a frame have been delivered. */
     void settingsEnded();
 
     void ping(long payload, boolean isAck) throws ProtocolViolation;

@@ -63,7 +63,10 @@ final class FrameWriter {
     return contentFrames;
   }
 
-  /** The peer has limited its header table, which the next block must confirm (RFC 7541, 4.2). */
+  /**
+   * Called when the peer has limited its header table, which the next block must confirm (RFC 7541,
+   * 4.2).
+   */
   void tableSizeChanged() {
     owesTableSize = true;
   }

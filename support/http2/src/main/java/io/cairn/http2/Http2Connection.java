@@ -155,7 +155,7 @@ final class Http2Connection {
     }
   }
 
-  /** The channel has closed, or is about to: ends all streams. */
+  /** Closes all streams, because the channel has closed or is about to. */
   void closed(String reason) {
     if (state != State.CLOSED) {
       enter(State.CLOSED);

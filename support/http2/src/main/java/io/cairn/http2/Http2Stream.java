@@ -21,17 +21,17 @@ public final class Http2Stream {
   /** Receives the events of a stream. */
   public interface Listener {
     /**
-     * Data has arrived. Its array is reused after this returns. The peer can send only as much more
-     * as {@link #permit} allows.
+     * Called when data has arrived. Its array is reused after this returns. The peer can send only
+     * as much more as {@link #permit} allows.
      */
     void received(Bytes data, boolean isLast);
 
-    /** The stream has become {@link #isWritable writable} again. */
+    /** Called when the stream has become {@link #isWritable writable} again. */
     void writable();
 
     /**
-     * The stream has ended, and no call follows. {@code isComplete} is true if its trailers were
-     * written.
+     * Called when the stream has ended, and no call follows. {@code isComplete} is true if its
+     * trailers were written.
      */
     void closed(boolean isComplete);
   }
@@ -40,8 +40,8 @@ public final class Http2Stream {
   @FunctionalInterface
   public interface WriteListener {
     /**
-     * The operating system has accepted all the data if {@code isTaken}; otherwise the stream ended
-     * first.
+     * Called when the operating system has accepted all the data ({@code isTaken}), or when the
+     * stream has closed first.
      */
     void written(boolean isTaken);
   }

@@ -21,16 +21,16 @@ final class BatchStream implements Http2Stream.Listener {
 
     void received(Bytes batch);
 
-    /** Data has arrived that cannot be delivered yet. */
+    /** Called when data has arrived that cannot be delivered yet. */
     default void buffering() {}
 
-    /** The other side has sent its last batch. */
+    /** Called when the other side has sent its last batch. */
     void finished();
 
-    /** More can be sent. */
+    /** Called when more can be sent. */
     void writable();
 
-    /** The stream has ended. No further call follows. */
+    /** Called when the stream has ended. No further call follows. */
     void closed(String reason);
   }
 

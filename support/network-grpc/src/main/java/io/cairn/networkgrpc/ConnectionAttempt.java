@@ -101,7 +101,10 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     link.failed(this, "the handshake timed out", null);
   }
 
-  /** After a pod has moved, its old address drops packets, and DNS is updated only later. */
+  /**
+   * Resolves the host again later. After a pod has moved, its old address drops packets, and DNS is
+   * updated only after a delay.
+   */
   private void lookUpLater() {
     var _ = after(LOOK_UP_NANOS, () -> environment.names().find(url, LOOK_UP_NANOS, this::compare));
   }

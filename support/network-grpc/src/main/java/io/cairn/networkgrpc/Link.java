@@ -227,14 +227,14 @@ final class Link {
     }
   }
 
-  /** The stream accepts more frames. */
+  /** Called when the stream accepts more frames. */
   void ready(ConnectionAttempt connectionAttempt) {
     if (connectionAttempt == current) {
       drain();
     }
   }
 
-  /** The member has sent its handshake. */
+  /** Called when the member has sent its handshake. */
   void onHandshake(ConnectionAttempt connectionAttempt, List<HeaderField> headers) {
     if (connectionAttempt != current) {
       return;
@@ -268,7 +268,7 @@ final class Link {
     drain();
   }
 
-  /** A response has arrived. */
+  /** Called when a response has arrived. */
   void onFrame(ConnectionAttempt connectionAttempt, Bytes batch) {
     if (connectionAttempt != current) {
       return;
@@ -302,7 +302,7 @@ final class Link {
     }
   }
 
-  /** An attempt has failed, or must be ended. */
+  /** Called when an attempt has failed, or must be ended. */
   void failed(ConnectionAttempt connectionAttempt, String reason, @Nullable Rejection rejection) {
     if (connectionAttempt != current) {
       return;

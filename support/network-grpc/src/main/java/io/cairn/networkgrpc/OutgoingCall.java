@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingCall {
   /** Receives the events of a call, never before {@link Dialer#call} has returned. */
   interface Listener {
-    /** The headers of the response have arrived. */
+    /** Called when the headers of the response have arrived. */
     void onHandshake(List<HeaderField> headers);
 
     void received(Bytes batch);
@@ -29,7 +29,7 @@ final class OutgoingCall {
     /** More can be sent. First called when the connection is established. */
     void writable();
 
-    /** The call has ended for a reason other than {@link #close}. */
+    /** Called when the call has ended for a reason other than {@link #close}. */
     void ended(String reason, @Nullable Rejection rejection);
   }
 

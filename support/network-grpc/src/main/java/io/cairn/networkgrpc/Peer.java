@@ -154,7 +154,7 @@ final class Peer {
         .refuses(id, handshake.incarnation(), handshake.boot(), handshake.evidence());
   }
 
-  /** The member has opened a stream, which was accepted. */
+  /** Called when the member has opened a stream, which was accepted. */
   void accepted(Channel channel, Inbound inbound, MemberIncarnation caller) {
     isAccepting = true;
     var _ = meet(caller, null);
@@ -199,7 +199,7 @@ final class Peer {
     }
   }
 
-  /** The member has sent something. */
+  /** Called when the member has sent something. */
   void heard() {
     isHeard = true;
   }
@@ -211,7 +211,7 @@ final class Peer {
     return wasHeard;
   }
 
-  /** A stream from the member has ended. */
+  /** Called when a stream from the member has ended. */
   void ended(Channel channel, Inbound inbound) {
     if (inbounds.remove(channel, inbound)) {
       forgetIfUnheard();
@@ -229,7 +229,7 @@ final class Peer {
     }
   }
 
-  /** Messages can be sent on {@code channel}. */
+  /** Called when messages can be sent on {@code channel}. */
   void linkUp(Channel channel, MemberIncarnation answerer) {
     rejection = null;
     hasLoggedInactive = false;
@@ -244,7 +244,9 @@ final class Peer {
     }
   }
 
-  /** The link for {@code channel} has broken, or an attempt to connect it has failed. */
+  /**
+   * Called when the link for {@code channel} has broken, or an attempt to connect it has failed.
+   */
   void linkDown(Channel channel, String reason, @Nullable Rejection why) {
     if (channel == Channel.KERNEL) {
       pendingRequests.failAll(
@@ -298,7 +300,7 @@ final class Peer {
     }
   }
 
-  /** The member does not respond: all links to it are closed. */
+  /** Closes all links to a member that does not respond. */
   void silent(String reason) {
     for (Link link : links.values()) {
       link.giveUp(reason);
