@@ -74,6 +74,11 @@ record KernelMetrics(
     }
     gauge(
         sink,
+        "cairn_consensus_needs_majority",
+        "1 if writes need a majority of the voting members, otherwise 0.",
+        consensus.needsMajority());
+    gauge(
+        sink,
         "etcd_server_has_leader",
         "1 if this member knows a leader, otherwise 0.",
         status.leadership().leader() != 0);

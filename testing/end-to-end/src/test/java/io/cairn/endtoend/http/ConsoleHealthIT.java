@@ -40,6 +40,13 @@ final class ConsoleHealthIT {
       "return [...document.querySelectorAll('td[data-heading=\"Writes/s\"]')]"
           + ".filter((cell) => cell.textContent.includes('p99')).length";
 
+  private static final String NEEDS_NO_MAJORITY =
+      """
+      const real = window.fetch;
+      window.fetch = async (url, options) => url !== '/metrics' ? real(url, options) : new Response(
+        (await (await real(url, options)).text()).replace(/^(cairn_consensus_needs_majority) 1$/m, '$1 0'));
+      """;
+
   private Browser browser;
 
   @BeforeAll
@@ -84,7 +91,12 @@ final class ConsoleHealthIT {
       browser.awaitText("its value");
       assertThat(browser.text()).contains("may be out of date", "1 problem");
 
+      // With an engine that needs no majority, the same outage has other remedies.
       browser.click("a", "Cluster");
+      var _ = browser.run(NEEDS_NO_MAJORITY);
+      browser.awaitText("m1 is down");
+      assertThat(health()).contains("no leader").doesNotContain("majority", "--force-new-cluster");
+
       first.close();
       assertNamed("m0, which serves this console, cannot be queried", "the same console");
     }
