@@ -14,6 +14,7 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Copies the tables of an engine that has no writer, and compares two engines.
@@ -52,6 +53,25 @@ public final class EngineCopy {
 
   private EngineCopy(Progress progress) {
     this.progress = progress;
+  }
+
+  /**
+   * Counts the rows of all tables, and passes the count so far to {@code progress} at intervals.
+   */
+  public static long countRows(StorageEngine engine, LongConsumer progress) {
+    long rows = 0;
+    try (StorageView view = engine.view()) {
+      for (Table table : Tables.ALL) {
+        try (Cursor cursor = view.scan(table, Bytes.EMPTY, Bytes.EMPTY)) {
+          while (cursor.next()) {
+            if (++rows % ROWS_PER_PROGRESS == 0) {
+              progress.accept(rows);
+            }
+          }
+        }
+      }
+    }
+    return rows;
   }
 
   /** Copies everything from {@code source} into the empty {@code target}, and makes it durable. */

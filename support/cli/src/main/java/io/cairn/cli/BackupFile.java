@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
 
 /** A backup file on a local disk, opened for reading. */
 final class BackupFile implements DatabaseBytes, AutoCloseable {
   private final FileChannel channel;
+  private LongConsumer reads = _ -> {};
 
   private BackupFile(FileChannel channel) {
     this.channel = channel;
@@ -36,6 +38,11 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
     }
   }
 
+  /** Passes the length of each later read to {@code listener}, in place of an earlier listener. */
+  void onRead(LongConsumer listener) {
+    reads = listener;
+  }
+
   @Override
   public long size() throws IOException {
     return channel.size();
@@ -49,6 +56,7 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
         throw new EOFException("the file was truncated while it was being read");
       }
       next += count;
+      reads.accept(count);
     }
   }
 

@@ -85,15 +85,19 @@ final class Migration {
     String folder = exchange.begin();
     try {
       EngineCopy.Content copied;
-      progress.begin("copying");
+      progress.plan(2);
+      long total = EngineCopy.countRows(present, progress::counted);
+      ProgressLine.Step copying = progress.rows("copying", total);
       try (StorageEngine next = member.open(target, folder)) {
-        copied = EngineCopy.copy(present, next, progress::at);
+        copied = EngineCopy.copy(present, next, (rows, _) -> copying.at(rows));
       }
+      copying.end();
       // Reopened, to compare the content that the next start will find.
-      progress.begin("comparing");
+      ProgressLine.Step comparing = progress.rows("comparing", total);
       try (StorageEngine next = member.open(target, folder)) {
-        var _ = EngineCopy.compare(present, next, progress::at);
+        var _ = EngineCopy.compare(present, next, (rows, _) -> comparing.at(rows));
       }
+      comparing.end();
       return copied;
     } catch (StorageException | IllegalStateException failure) {
       discard(exchange, failure);

@@ -89,13 +89,16 @@ final class SnapshotRestore {
         field("data-dir", request.dataDir().toString()),
         field("backend", request.backend()));
     try (BackupFile file = BackupFile.open(request.file())) {
-      DatabaseReader database =
-          request.skipHashCheck() ? DatabaseReader.open(file) : DatabaseReader.openVerified(file);
-      Backup backup = Backup.open(database);
+      progress.plan(request.skipHashCheck() ? 3 : 4);
+      Backup backup =
+          Backup.open(
+              request.skipHashCheck()
+                  ? DatabaseReader.open(file)
+                  : reading(file, "verifying", () -> DatabaseReader.openVerified(file)));
       judge(backup);
       Restoration restoration = new Restoration(backup, entries, request.bump());
-      progress.begin("checking");
-      Restoration.Content content = restoration.check(progress::at);
+      Restoration.Content content =
+          reading(file, "checking", () -> restoration.check((_, _) -> {}));
       long clusterId =
           MemberIds.ofRestoredCluster(
               founders.members().stream().map(Member::id).toList(), content.digest());
@@ -113,6 +116,20 @@ final class SnapshotRestore {
     } catch (StorageException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     }
+  }
+
+  /** Runs a step whose progress is the part of {@code file} that it has read. */
+  private <T> T reading(BackupFile file, String name, Reading<T> reading) throws IOException {
+    ProgressLine.Step step = progress.bytes(name, file.size());
+    file.onRead(step::add);
+    T result = reading.run();
+    file.onRead(_ -> {});
+    step.end();
+    return result;
+  }
+
+  private interface Reading<T> {
+    T run() throws IOException;
   }
 
   /** The applied point of a member that has applied the entries that add the founders. */
@@ -290,22 +307,24 @@ final class SnapshotRestore {
 
     private void fill(Restoration restoration, Restoration.Content content, String folder)
         throws IOException {
-      progress.begin("restoring");
+      ProgressLine.Step restoring = progress.rows("restoring", content.rows());
       try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
-        if (!restoration.fill(engine, progress::at).equals(content)) {
+        if (!restoration.fill(engine, (rows, _) -> restoring.at(rows)).equals(content)) {
           throw new BackupException("the file changed while it was read; restore again");
         }
       }
+      restoring.end();
       // Reopened, to compare the content that the first start will find.
-      progress.begin("comparing");
+      ProgressLine.Step comparing = progress.rows("comparing", content.rows());
       try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
-        if (!Restoration.digest(engine, progress::at).equals(content.digest())) {
+        if (!Restoration.digest(engine, (rows, _) -> comparing.at(rows)).equals(content.digest())) {
           throw new IllegalStateException(
               "the storage in '"
                   + folder
                   + "' returned different data than was written; check the disk");
         }
       }
+      comparing.end();
     }
 
     private void remove(String path) throws IOException {

@@ -84,7 +84,7 @@ final class EtcdutlCommandsTest {
     assertThat(ToolRun.of("help", "snapshot", "restore").out())
         .startsWith("Usage: cairnutl snapshot restore");
     assertThat(ToolRun.of("help", "snapshots").err())
-        .startsWith("Error: no command \"snapshots\"; there are [");
+        .startsWith("Error: unknown command \"snapshots\"; the commands are [");
   }
 
   @Test
@@ -94,7 +94,9 @@ final class EtcdutlCommandsTest {
     assertThat(ToolRun.of("completion", "fish"))
         .isEqualTo(
             new ToolRun(
-                1, "", "Error: no completion for \"fish\"; there is one for [bash, zsh]\n"));
+                1,
+                "",
+                "Error: no completion for \"fish\"; the supported shells are [bash, zsh]\n"));
   }
 
   @Test

@@ -58,7 +58,11 @@ final class MigrateTest {
         .isEqualTo(
             "migrated '%s' from '%s' to '%s': 30401 rows, 7 MiB, revision 4711\n"
                 .formatted(data, pair.from(), pair.to()));
-    assertThat(run.err()).startsWith("copying: 1").contains("comparing: ");
+    assertThat(run.err())
+        .containsSubsequence(
+            "copying: 10000 of 30401 rows (32%), step 1 of 2",
+            "copying: 30401 of 30401 rows (100%), step 1 of 2\n",
+            "comparing: 30401 of 30401 rows (100%), step 2 of 2\n");
     assertThat(engines(data)).containsExactly("engine-2");
     assertThat(backend(data)).isEqualTo(pair.to());
     assertThat(content(pair.to(), data, "engine-2")).isEqualTo(before);

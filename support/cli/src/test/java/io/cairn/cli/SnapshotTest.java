@@ -40,6 +40,21 @@ final class SnapshotTest {
   private boolean logFails;
 
   @Test
+  void restoreReportsEachStepWithItsTotal() throws IOException {
+    String file = new TestBackup().keys(3).write(scratch.resolve("b.db")).toString();
+
+    ToolRun run =
+        run("snapshot", "restore", file, "--data-dir", scratch.resolve("data").toString());
+
+    assertThat(run.err())
+        .contains(
+            "verifying: 24 of 24 KiB (100%), step 1 of 4",
+            "checking: 24 of 24 KiB (100%), step 2 of 4")
+        .containsPattern("restoring: (\\d+) of \\1 rows \\(100%\\), step 3 of 4")
+        .containsPattern("comparing: (\\d+) of \\1 rows \\(100%\\), step 4 of 4");
+  }
+
+  @Test
   void statusIsPrintedInEtcdsForms() throws IOException {
     String file = new TestBackup().keys(3).write(scratch.resolve("b.db")).toString();
     ToolRun simple = run("snapshot", "status", file);
