@@ -29,8 +29,9 @@ final class SqliteLibrary {
     if (loaded) {
       return;
     }
+    boolean setsPath = System.getProperty(PATH_PROPERTY) == null;
     try {
-      if (System.getProperty(PATH_PROPERTY) == null) {
+      if (setsPath) {
         Optional<Path> installed =
             NativeLibrary.findInstalled(LibraryLoaderUtil.getNativeLibName());
         Path library = installed.isPresent() ? installed.get() : unpacked(nativeDirectory);
@@ -47,6 +48,11 @@ final class SqliteLibrary {
               + "': "
               + e.getMessage(),
           e);
+    } finally {
+      // The property must not redirect another copy of the driver in an embedding application.
+      if (setsPath) {
+        System.clearProperty(PATH_PROPERTY);
+      }
     }
   }
 
