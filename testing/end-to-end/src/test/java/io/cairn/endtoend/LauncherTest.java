@@ -204,6 +204,42 @@ final class LauncherTest {
     assertThat(ended.lines().getFirst()).startsWith("three members serve clients");
   }
 
+  /** The stand-in members only log their flags, so no port is opened. */
+  @Test
+  void localClusterUsesThePortsThatItIsGiven() throws Exception {
+    Files.copy(BIN.resolve("cairn-local-cluster"), scratch.resolve("cluster"));
+    Path member =
+        Files.writeString(
+            scratch.resolve("cairn"),
+            """
+            #!/bin/sh
+            echo "ready to serve client requests: $*"
+            read -r _ <>exit
+            """);
+    assertThat(member.toFile().setExecutable(true)).isTrue();
+    String script =
+        """
+        sh ./cluster --port 65531 data 2>&1
+        mkfifo exit && exec 3<>exit
+        sh ./cluster data --port=4000 --x | { read -r _; printf '\\n\\n\\n' >&3; cat; }
+        """;
+
+    var ended =
+        ServerProcess.run(
+            scratch, Map.of("PATH", "/usr/bin:/bin"), List.of("/bin/sh", "-c", script));
+
+    assertThat(String.join("\n", ended.lines()))
+        .contains("--port must be a number from 1 to 65530, but is '65531'")
+        .contains("http://127.0.0.1:4000,http://127.0.0.1:4001,http://127.0.0.1:4002 ");
+    assertThat(scratch.resolve("data/m2.log"))
+        .content()
+        .contains(
+            "--listen-client-urls http://127.0.0.1:4001 ",
+            "--listen-peer-urls http://127.0.0.1:4004 ",
+            "m1=http://127.0.0.1:4003,")
+        .endsWith(" --x\n");
+  }
+
   /** Members without a backend end before they listen anywhere. */
   @Test
   void localClusterRenewsCertificatesThatEndSoon() throws Exception {
