@@ -31,6 +31,7 @@
     <module>backend-memory</module>
     <module>backend-rocksdb</module>
     <module>backend-sqlite</module>
+    <module>support/client</module>
     <module>support/environment</module>
     <module>kernel</module>
     <module>consensus-raft</module>
@@ -230,6 +231,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-cli</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-client</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

@@ -26,5 +26,11 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-distribution</artifactId>
     </dependency>
+    <dependency>
+      <!-- The tests compare the recipes with their jetcd counterparts. -->
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

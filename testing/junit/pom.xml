@@ -40,6 +40,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-consensus-raft</artifactId>
     </dependency>
     <dependency>

@@ -90,6 +90,11 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-conformance-tests</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.client.CairnClient;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.environment.FileFailure;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * A server within this JVM, for tests and for single-process applications. It is the same server as
- * the packaged one, with the same options; environment variables are ignored.
+ * the packaged one, with the same options; environment variables are ignored. It changes no setting
+ * of the JVM.
  *
  * <p>Several may run in one JVM, each in its own data directory. A fatal error of the server, such
  * as a failed disk sync, terminates this JVM.
@@ -38,11 +40,13 @@ public final class EmbeddedServer implements AutoCloseable {
 
   private final Server server;
   private final URI clientUrl;
+  private final CairnClient client;
   private final List<KeyWatch> watches = new CopyOnWriteArrayList<>();
 
   private EmbeddedServer(Server server, URI clientUrl) {
     this.server = server;
     this.clientUrl = clientUrl;
+    this.client = CairnClient.of(server.store());
   }
 
   /**
@@ -75,7 +79,6 @@ public final class EmbeddedServer implements AutoCloseable {
   private static EmbeddedServer start(Assembler assembler, String... options)
       throws StartException {
     NettyVersion.check();
-    NameCache.disableUnlessChosen();
     List<String> all = Stream.concat(FREE_LOCAL_PORTS.stream(), Stream.of(options)).toList();
     ServerConfig config;
     try {
@@ -118,7 +121,15 @@ public final class EmbeddedServer implements AutoCloseable {
             + file);
   }
 
-  /** The store, for in-process calls. It must not be used after {@link #close}. */
+  /**
+   * The Java API for applications. Each call returns the same client, which is closed with the
+   * server. {@code CairnClient.of(store())} creates a client that can be closed separately.
+   */
+  public CairnClient client() {
+    return client;
+  }
+
+  /** The interface that transports use. It must not be used after {@link #close}. */
   public StoreService store() {
     return server.store();
   }
@@ -134,7 +145,7 @@ public final class EmbeddedServer implements AutoCloseable {
 
   /**
    * Calls {@code listener} for each change of {@code keys} from now on, once and in order, on a
-   * dedicated thread.
+   * dedicated thread. {@link CairnClient#watch} also offers past revisions and previous values.
    *
    * @return a handle that cancels the watch when it is closed; closing the server also cancels it
    */
@@ -153,6 +164,7 @@ public final class EmbeddedServer implements AutoCloseable {
   /** Stops the server, and returns when it has stopped completely. */
   @Override
   public void close() {
+    client.close();
     watches.forEach(KeyWatch::close);
     server.stop();
   }

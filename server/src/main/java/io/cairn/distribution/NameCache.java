@@ -14,24 +14,11 @@ final class NameCache {
   private static final String FOUND = "networkaddress.cache.ttl";
   private static final String NOT_FOUND = "networkaddress.cache.negative.ttl";
 
-  /** The default of the JDK's {@code java.security}. */
-  private static final String NOT_FOUND_DEFAULT = "10";
-
   private NameCache() {}
 
   /** Disables the cache. This is for a standalone server, which owns the process. */
   static void disable() {
     Security.setProperty(FOUND, "0");
     Security.setProperty(NOT_FOUND, "0");
-  }
-
-  /** Disables the cache, unless the embedding application has configured it. */
-  static void disableUnlessChosen() {
-    boolean chosen =
-        Security.getProperty(FOUND) != null
-            || !NOT_FOUND_DEFAULT.equals(Security.getProperty(NOT_FOUND));
-    if (!chosen) {
-      disable();
-    }
   }
 }

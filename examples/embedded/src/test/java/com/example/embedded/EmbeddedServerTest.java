@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
+import io.cairn.client.Lock;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.KeyWatch;
 import io.cairn.distribution.StartException;
@@ -18,6 +19,9 @@ import io.cairn.spi.store.RangeRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
+import java.security.Security;
+import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -108,6 +112,29 @@ final class EmbeddedServerTest {
     KeyWatch.Change change = changes.poll(SECONDS_MAX, TimeUnit.SECONDS);
     assertThat(change).isNotNull();
     return change;
+  }
+
+  @Test
+  void serverLeavesTheSettingsOfItsJvmAlone() throws Exception {
+    Set<String> before = System.getProperties().stringPropertyNames();
+
+    EmbeddedServer.start("--data-dir=" + data, "--backend=sqlite", "--log-level=error").close();
+
+    assertThat(System.getProperties().stringPropertyNames())
+        .filteredOn(name -> !name.equals("user.timezone")) // The JDK sets it on first use.
+        .isSubsetOf(before);
+    assertThat(Security.getProperty("networkaddress.cache.ttl")).isNull();
+  }
+
+  @Test
+  void closingTheServerTellsTheHolderOfALock() throws Exception {
+    Lock lock;
+    try (EmbeddedServer server = start("one")) {
+      lock = server.client().lock("job", Duration.ofHours(1));
+    }
+
+    assertThat(lock.isHeld()).isFalse();
+    assertThat(lock.lost()).succeedsWithin(SECONDS_MAX, TimeUnit.SECONDS);
   }
 
   @Test

@@ -26,23 +26,26 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <table>
  *   <caption>Where the annotation can be placed</caption>
- *   <tr><th>on</th><th>gives</th></tr>
- *   <tr><td>a test class</td><td>a store to the parameters of its test methods and lifecycle
- *       methods, also in nested classes, which may have their own annotation</td></tr>
- *   <tr><td>a field</td><td>a store to the field and to the parameters of the class; all
+ *   <tr><th>on</th><th>provides</th></tr>
+ *   <tr><td>a test class</td><td>one store per test, for the parameters of test and
+ *       lifecycle methods. Nested classes inherit it unless they are annotated</td></tr>
+ *   <tr><td>a field</td><td>a store for the field and for the parameters of the class; all
  *       tests of the class share it if the field is static</td></tr>
- *   <tr><td>a parameter</td><td>one more store, to this parameter alone</td></tr>
+ *   <tr><td>a parameter</td><td>a separate store for this parameter</td></tr>
  * </table>
  *
  * <table>
  *   <caption>Supported types of fields and parameters</caption>
  *   <tr><th>type</th><th>is</th></tr>
  *   <tr><td>{@link TestStore}</td><td>the store, with its time and its faults</td></tr>
+ *   <tr><td>{@link io.cairn.client.CairnClient}</td><td>a client for the Java API</td></tr>
  *   <tr><td>{@link java.net.URI}</td><td>its endpoint, for any client</td></tr>
- *   <tr><td>{@link io.cairn.spi.store.StoreService}</td><td>its Java API</td></tr>
- *   <tr><td>{@code io.etcd.jetcd.Client}</td><td>a jetcd client, if jetcd is on the class path;
- *       it is closed after the test, or after the class if the class requested it</td></tr>
+ *   <tr><td>{@link io.cairn.spi.store.StoreService}</td><td>the interface that transports use</td></tr>
+ *   <tr><td>{@code io.etcd.jetcd.Client}</td><td>a jetcd client, if jetcd is on the class path</td></tr>
  * </table>
+ *
+ * <p>Each field or parameter gets a new client. It is closed after the test, or after the class if
+ * the class requested it.
  *
  * <p>A failed test prints the recent requests of its store. Tests may run in parallel.
  */
@@ -52,7 +55,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(CairnStoreExtension.class)
 public @interface CairnStore {
-  /** How many members the store has: one, three or five. */
+  /** The number of members: one, three or five. */
   int members() default 1;
 
   /** Whether all tests of the class, and of its nested classes, share one store. */

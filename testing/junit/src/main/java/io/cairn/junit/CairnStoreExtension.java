@@ -104,16 +104,19 @@ final class CairnStoreExtension
   private static void inject(
       ExtensionContext context, List<Field> fields, @Nullable Object instance) {
     for (Field field : fields) {
-      if (!StoreInjection.offers(field.getType())) {
+      if (!StoreInjection.supports(field.getType())) {
         throw new ExtensionConfigurationException(
-            "the field '" + field + "' has @CairnStore, but no type that a store offers");
+            "the field '"
+                + field
+                + "' has @CairnStore, but an unsupported type; use TestStore, CairnClient, URI,"
+                + " StoreService or jetcd's Client");
       }
       Request request = requestOf(field);
       try {
         field.setAccessible(true);
         // A per-class test instance keeps the shared value that it got first.
         if (instance == null || !request.isShared() || field.get(instance) == null) {
-          field.set(instance, give(context, request, field.getType()));
+          field.set(instance, provide(context, request, field.getType()));
         }
       } catch (IllegalAccessException e) {
         throw new ExtensionConfigurationException("cannot set the field '" + field + "'", e);
@@ -122,7 +125,7 @@ final class CairnStoreExtension
   }
 
   /** The value for a field or parameter. A client is closed when the context ends. */
-  private static Object give(ExtensionContext context, Request request, Class<?> type) {
+  private static Object provide(ExtensionContext context, Request request, Class<?> type) {
     TestStore store = require(context, request);
     Object given = StoreInjection.of(store, type);
     if (given instanceof AutoCloseable client && given != store) {
@@ -153,7 +156,7 @@ final class CairnStoreExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return StoreInjection.offers(parameter.getParameter().getType())
+    return StoreInjection.supports(parameter.getParameter().getType())
         && (parameter.isAnnotated(CairnStore.class)
             || findRequest(context.getRequiredTestClass()).isPresent());
   }
@@ -171,7 +174,7 @@ final class CairnStoreExtension
                     wanted.shared()))
             .or(() -> findRequest(context.getRequiredTestClass()))
             .orElseThrow();
-    return give(context, request, parameter.getParameter().getType());
+    return provide(context, request, parameter.getParameter().getType());
   }
 
   /**
@@ -188,7 +191,7 @@ final class CairnStoreExtension
       List<Field> fields = fields(type);
       if (fields.size() > 1) {
         throw new ParameterResolutionException(
-            "%s has %d fields with @CairnStore; annotate the class, or the parameter for a store of its own"
+            "%s has %d fields with @CairnStore; annotate the class or the parameter"
                 .formatted(type.getName(), fields.size()));
       }
       if (!fields.isEmpty()) {
@@ -202,7 +205,7 @@ final class CairnStoreExtension
     ExtensionContext holder = request.isShared() ? contextOf(context, request.owner()) : context;
     if (!request.isShared() && context.getTestMethod().isEmpty()) {
       throw new ParameterResolutionException(
-          "each test has a store of its own, so there is none yet for the constructor or @BeforeAll"
+          "each test gets a new store, so no store exists for the constructor or @BeforeAll"
               + " of "
               + context.getRequiredTestClass().getName()
               + "; use @BeforeEach, or @CairnStore(shared = true)");
@@ -270,35 +273,35 @@ final class CairnStoreExtension
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw withSeen(context, failure);
+    throw withJournals(context, failure);
   }
 
   @Override
   public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw withSeen(context, failure);
+    throw withJournals(context, failure);
   }
 
   @Override
   public void handleAfterAllMethodExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw withSeen(context, failure);
+    throw withJournals(context, failure);
   }
 
   @Override
   public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw withSeen(context, failure);
+    throw withJournals(context, failure);
   }
 
   @Override
   public void handleAfterEachMethodExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    throw withSeen(context, failure);
+    throw withJournals(context, failure);
   }
 
   /** Attaches the journals of the test's stores, including shared ones, to {@code failure}. */
-  private static Throwable withSeen(ExtensionContext context, Throwable failure) {
+  private static Throwable withJournals(ExtensionContext context, Throwable failure) {
     List<TestStore> stores = new ArrayList<>();
     for (ExtensionContext each = context;
         each.getTestClass().isPresent();

@@ -21,13 +21,13 @@ final class Journal {
   /** The maximum length of a line; longer lines are truncated. */
   static final int LINE_LENGTH_MAX = 240;
 
-  private static final String UNANSWERED = "no answer yet";
+  private static final String PENDING = "no response yet";
 
   private final long beganNanos = System.nanoTime();
 
   // Guarded by this, as are the fields of the lines.
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
-  private long forgotten;
+  private long omitted;
 
   private static final class Line {
     private final long atNanos;
@@ -49,10 +49,10 @@ final class Journal {
 
   /** Records a request, and its outcome when it completes. */
   <R> CompletionStage<R> request(
-      String what, CompletionStage<R> answer, Function<? super R, String> text) {
-    Line line = add(what, UNANSWERED);
-    return answer.whenComplete((result, failure) ->
-        answered(line, failure == null ? text.apply(result) : RequestText.ofFailure(failure)));
+      String what, CompletionStage<R> response, Function<? super R, String> text) {
+    Line line = add(what, PENDING);
+    return response.whenComplete((result, failure) ->
+        complete(line, failure == null ? text.apply(result) : RequestText.ofFailure(failure)));
   }
 
   private synchronized Line add(String what, String result) {
@@ -63,12 +63,12 @@ final class Journal {
     }
     if (lines.size() > LINES_MAX) {
       lines.remove();
-      forgotten++;
+      omitted++;
     }
     return line;
   }
 
-  private synchronized void answered(Line line, String result) {
+  private synchronized void complete(Line line, String result) {
     line.result = cut(result);
     fold(line);
   }
@@ -97,8 +97,8 @@ final class Journal {
   /** The lines, oldest first, each with the seconds since the store started. */
   synchronized List<String> lines() {
     List<String> text = new ArrayList<>();
-    if (forgotten > 0) {
-      text.add("(" + forgotten + " earlier lines are left out)");
+    if (omitted > 0) {
+      text.add("(" + omitted + " earlier lines omitted)");
     }
     for (Line line : lines) {
       text.add(

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 final class KeptEngines {
   private final Disk disk;
 
-  // Guarded by this. The engines by the directory that each represents.
+  // Guarded by this. The key is the directory that an engine represents.
   private final Map<String, StorageEngine> engines = new TreeMap<>();
 
   KeptEngines(Disk disk) {
@@ -33,19 +33,19 @@ final class KeptEngines {
   }
 
   /** Opens the engine in a directory. One marker file represents the engine's files. */
-  synchronized StorageEngine open(String folder) {
-    String file = folder + "/ENGINE";
+  synchronized StorageEngine open(String directory) {
+    String file = directory + "/ENGINE";
     try {
       if (!disk.exists(file)) {
         disk.create(file).close();
-        engines.put(folder, new MemoryBackend().open(OPTIONS));
+        engines.put(directory, new MemoryBackend().open(OPTIONS));
       }
     } catch (IOException e) {
-      throw new StorageException.Failed("cannot make an engine in '" + folder + "'", e);
+      throw new StorageException.Failed("cannot create an engine in '" + directory + "'", e);
     }
-    StorageEngine engine = engines.get(folder);
+    StorageEngine engine = engines.get(directory);
     if (engine == null) {
-      throw new StorageException.Failed("the engine in '" + folder + "' was removed", null);
+      throw new StorageException.Failed("the engine in '" + directory + "' was removed", null);
     }
     return new Opened(engine);
   }

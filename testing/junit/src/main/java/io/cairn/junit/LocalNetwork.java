@@ -30,7 +30,7 @@ final class LocalNetwork {
   /** The most messages in flight from one member to another; further ones are lost. */
   private static final int IN_FLIGHT_MAX = 4096;
 
-  // Guarded by this, as is everything that makes or breaks connections.
+  // Guarded by this, which is also held while connections are opened or closed.
   private final Map<Long, Endpoint> endpoints = new TreeMap<>();
   private Set<Long> separated = Set.of();
 
@@ -192,7 +192,7 @@ final class LocalNetwork {
 
     @Override
     public CompletionStage<Bytes> request(long member, Bytes request, long timeoutNanos) {
-      CompletableFuture<Bytes> answer = new CompletableFuture<>();
+      CompletableFuture<Bytes> result = new CompletableFuture<>();
       Link link = links.get(member);
       Responder other = link == null ? null : link.to.responder;
       if (link == null || other == null) {
@@ -203,7 +203,7 @@ final class LocalNetwork {
           scheduler.after(
               timeoutNanos,
               lane,
-              () -> answer.completeExceptionally(new TimeoutException("no answer in time")));
+              () -> result.completeExceptionally(new TimeoutException("the request timed out")));
       link.to.lane.execute(() ->
           other
               .respond(self, request)
@@ -211,14 +211,14 @@ final class LocalNetwork {
                   lane.execute(() -> {
                     timeout.cancel();
                     if (link.broken) {
-                      answer.completeExceptionally(new IOException("the connection has broken"));
+                      result.completeExceptionally(new IOException("the connection was lost"));
                     } else if (failure != null) {
-                      answer.completeExceptionally(failure);
+                      result.completeExceptionally(failure);
                     } else {
-                      answer.complete(response);
+                      result.complete(response);
                     }
                   })));
-      return answer.minimalCompletionStage();
+      return result.minimalCompletionStage();
     }
 
     @Override
@@ -251,13 +251,13 @@ final class LocalNetwork {
     }
 
     @Override
-    public void respond(Responder answering) {
-      responder = answering;
+    public void respond(Responder responder) {
+      this.responder = responder;
     }
 
     @Override
-    public void watch(Watcher noticing) {
-      watcher = noticing;
+    public void watch(Watcher watcher) {
+      this.watcher = watcher;
     }
 
     @Override
@@ -266,8 +266,8 @@ final class LocalNetwork {
     }
 
     @Override
-    public void admit(Gate deciding) {
-      gate = deciding;
+    public void admit(Gate gate) {
+      this.gate = gate;
     }
 
     @Override
@@ -278,7 +278,7 @@ final class LocalNetwork {
     @Override
     public CompletionStage<Bytes> ask(String url, long timeoutNanos) {
       return CompletableFuture.failedStage(
-          new IOException("the members of a test's store are not asked at '" + url + "'"));
+          new IOException("a test store cannot contact '" + url + "'"));
     }
   }
 }

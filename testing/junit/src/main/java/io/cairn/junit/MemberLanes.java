@@ -15,13 +15,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The lanes of one run of a member. An idle lane has no thread, a busy one a virtual thread, so
+ * The lanes of a running member. An idle lane has no thread, a busy one a virtual thread, so
  * hundreds of stores fit into one JVM.
  */
 @ThreadSafe
 final class MemberLanes implements AutoCloseable {
-  private static final long LOOK_MILLIS = 20;
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long POLL_MILLIS = 20;
+  private static final long CLOSE_TIMEOUT_SECONDS = 30;
 
   private final ProcessExit exit;
   private final List<QueueLane> lanes = new CopyOnWriteArrayList<>();
@@ -65,7 +65,7 @@ final class MemberLanes implements AutoCloseable {
   /** Waits for {@code done}, or until a task fails, because no lane runs tasks after that. */
   private void awaitUnlessClosed(CountDownLatch done) {
     try {
-      while (!closed && !done.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+      while (!closed && !done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         // Check again whether a failed task has stopped the member.
       }
     } catch (InterruptedException e) {
@@ -80,7 +80,7 @@ final class MemberLanes implements AutoCloseable {
     // this returns.
     boolean interrupted = Thread.interrupted();
     try {
-      end();
+      drain();
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -88,7 +88,7 @@ final class MemberLanes implements AutoCloseable {
     }
   }
 
-  private void end() {
+  private void drain() {
     CountDownLatch done = new CountDownLatch(lanes.size());
     lanes.forEach(lane -> lane.execute(done::countDown));
     awaitUnlessClosed(done);
@@ -96,9 +96,10 @@ final class MemberLanes implements AutoCloseable {
     try {
       var _ =
           busy.awaitAdvanceInterruptibly(
-              busy.arriveAndDeregister(), PATIENCE_SECONDS, TimeUnit.SECONDS);
+              busy.arriveAndDeregister(), CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      throw new IllegalStateException("a lane of the member does not come to its end", e);
+      throw new IllegalStateException(
+          "a lane did not finish its task within " + CLOSE_TIMEOUT_SECONDS + " seconds", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -23,7 +23,7 @@ final class MemoryDisk implements Disk {
   private static final int PAGE_BYTES = 16 << 10;
 
   /** How often a slow sync checks whether the disk is fast again. */
-  private static final long LOOK_NANOS = 5_000_000;
+  private static final long POLL_NANOS = 5_000_000;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE_BYTES).asReadOnlyBuffer();
 
@@ -33,7 +33,7 @@ final class MemoryDisk implements Disk {
 
   // Written by the test's thread, read by lanes that sync.
   private volatile long syncNanos;
-  private volatile boolean hurries;
+  private volatile boolean skipsDelays;
 
   /** Sets the duration of each sync, including those in progress. */
   void slowDown(long nanos) {
@@ -41,8 +41,8 @@ final class MemoryDisk implements Disk {
   }
 
   /** Sets whether syncs return at once, so that a stopping member does not wait for them. */
-  void hurry(boolean ends) {
-    hurries = ends;
+  void skipDelays(boolean skips) {
+    skipsDelays = skips;
   }
 
   @Override
@@ -53,7 +53,7 @@ final class MemoryDisk implements Disk {
   @Override
   public synchronized DiskFile create(String path) throws IOException {
     if (files.containsKey(path)) {
-      throw new IOException("the file '" + path + "' exists");
+      throw new IOException("the file '" + path + "' already exists");
     }
     Content content = new Content();
     files.put(path, content);
@@ -118,7 +118,7 @@ final class MemoryDisk implements Disk {
   private Content find(String path) throws IOException {
     Content content = files.get(path);
     if (content == null) {
-      throw new IOException("there is no file '" + path + "'");
+      throw new IOException("the file '" + path + "' does not exist");
     }
     return content;
   }
@@ -126,9 +126,9 @@ final class MemoryDisk implements Disk {
   private void awaitSync() {
     long began = System.nanoTime();
     for (long left = syncNanos;
-        left > 0 && !hurries;
+        left > 0 && !skipsDelays;
         left = syncNanos - (System.nanoTime() - began)) {
-      LockSupport.parkNanos(Math.min(left, LOOK_NANOS));
+      LockSupport.parkNanos(Math.min(left, POLL_NANOS));
     }
   }
 

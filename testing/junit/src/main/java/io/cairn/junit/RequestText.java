@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /** Short descriptions of requests and responses, one line each, for the report of a failed test. */
 final class RequestText {
-  /** The most keys, operations or events that are listed one by one. */
+  /** The maximum number of keys, operations or events that a line lists. */
   private static final int LISTED_MAX = 5;
 
   private RequestText() {}
@@ -72,7 +72,9 @@ final class RequestText {
     if (range.equals(KeyRange.prefix(range.key()))) {
       return range.key() + "*";
     }
-    return "from " + range.key() + (range.isOpenEnded() ? "" : " to before " + range.end());
+    return "from "
+        + range.key()
+        + (range.isOpenEnded() ? "" : " to " + range.end() + " (exclusive)");
   }
 
   private static String of(Compare compare) {
@@ -101,7 +103,7 @@ final class RequestText {
 
   static String ofAnswer(RangeAnswer answer) {
     if (!(answer instanceof RangeResult result)) {
-      return answer.count() + " keys, in parts";
+      return answer.count() + " keys, streamed";
     }
     if (result.kvs().isEmpty()) {
       return result.count() == 0 ? "none" : result.count() + " keys";
@@ -112,7 +114,7 @@ final class RequestText {
             .map(KeyValueFormat::decode)
             .map(RequestText::of)
             .toList();
-    return list(found, ", ") + (result.count() > 1 ? " (" + result.count() + " in all)" : "");
+    return list(found, ", ") + (result.count() > 1 ? " (" + result.count() + " in total)" : "");
   }
 
   private static String of(KeyValue kv) {
@@ -126,7 +128,7 @@ final class RequestText {
           delete.deleted() + " deleted, revision " + delete.header().revision();
       case RangeResult range -> ofAnswer(range);
       case TxnResult txn ->
-          (txn.succeeded() ? "held" : "did not hold")
+          (txn.succeeded() ? "succeeded" : "failed")
               + (txn.results().isEmpty()
                   ? ""
                   : ": " + list(txn.results().stream().map(RequestText::ofResult).toList(), "; "));
@@ -141,7 +143,7 @@ final class RequestText {
       case WatchMessage.Canceled canceled ->
           "watch "
               + canceled.watchId()
-              + " has ended"
+              + " is cancelled"
               + (canceled.compactRevision() > 0
                   ? ": compacted at revision " + canceled.compactRevision()
                   : "");
@@ -160,7 +162,7 @@ final class RequestText {
     };
   }
 
-  /** Why a request failed. */
+  /** Describes the failure of a request. */
   static String ofFailure(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {

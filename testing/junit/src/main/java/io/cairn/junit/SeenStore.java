@@ -40,14 +40,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store wrapper that records requests and responses, and whose watches can be cut off. The
+ * A store wrapper that records requests and responses, and whose watches can be interrupted. The
  * underlying store may change between requests.
  */
 @ThreadSafe
 final class SeenStore implements StoreService {
   private final Supplier<? extends StoreService> current;
   private final Journal journal;
-  private final AtomicBoolean leasesBegan;
+  private final AtomicBoolean leasesRestarted;
   private final KvService kv = new Kv();
   private final LeaseService lease = new Leases();
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
@@ -55,12 +55,13 @@ final class SeenStore implements StoreService {
   /**
    * Records requests in {@code journal}.
    *
-   * @param leasesBegan set when a lease is granted or renewed
+   * @param leasesRestarted set when a lease is granted or renewed
    */
-  SeenStore(Supplier<? extends StoreService> current, Journal journal, AtomicBoolean leasesBegan) {
+  SeenStore(
+      Supplier<? extends StoreService> current, Journal journal, AtomicBoolean leasesRestarted) {
     this.current = current;
     this.journal = journal;
-    this.leasesBegan = leasesBegan;
+    this.leasesRestarted = leasesRestarted;
   }
 
   /** Ends the open watches, as if their connection had been lost. */
@@ -121,7 +122,7 @@ final class SeenStore implements StoreService {
       return journal.request(
           RequestText.of(request),
           current.get().kv().rangeStream(caller, request),
-          _ -> "in parts");
+          _ -> "streamed");
     }
 
     @Override
@@ -161,7 +162,7 @@ final class SeenStore implements StoreService {
   private final class Leases implements LeaseService {
     @Override
     public CompletionStage<Granted> grant(Caller caller, long id, long ttlSeconds) {
-      leasesBegan.set(true);
+      leasesRestarted.set(true);
       return journal.request(
           "grant a lease of " + ttlSeconds + " s",
           current.get().lease().grant(caller, id, ttlSeconds),
@@ -181,12 +182,12 @@ final class SeenStore implements StoreService {
       return renewed(id, current.get().lease().keepAlive(caller, id));
     }
 
-    private CompletionStage<KeptAlive> renewed(long id, CompletionStage<KeptAlive> answer) {
-      leasesBegan.set(true);
+    private CompletionStage<KeptAlive> renewed(long id, CompletionStage<KeptAlive> response) {
+      leasesRestarted.set(true);
       return journal.request(
           "renew lease " + RequestText.lease(id),
-          answer,
-          kept -> kept.ttlSeconds() == 0 ? "there is none" : "for " + kept.ttlSeconds() + " s");
+          response,
+          kept -> kept.ttlSeconds() == 0 ? "lease not found" : "for " + kept.ttlSeconds() + " s");
     }
 
     @Override
@@ -208,9 +209,9 @@ final class SeenStore implements StoreService {
     @Override
     public CompletionStage<TimeToLive> timeToLive(Caller caller, long id, boolean keys) {
       return journal.request(
-          "time left of lease " + RequestText.lease(id),
+          "get the TTL of lease " + RequestText.lease(id),
           current.get().lease().timeToLive(caller, id, keys),
-          left -> left.ttlSeconds() < 0 ? "there is none" : left.ttlSeconds() + " s");
+          left -> left.ttlSeconds() < 0 ? "lease not found" : left.ttlSeconds() + " s");
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
+import io.cairn.client.CairnClient;
 import io.cairn.spi.store.StoreService;
 import java.net.URI;
 
@@ -11,8 +12,9 @@ final class StoreInjection {
   private StoreInjection() {}
 
   /** Whether a store provides a value of that type. */
-  static boolean offers(Class<?> type) {
+  static boolean supports(Class<?> type) {
     return type == TestStore.class
+        || type == CairnClient.class
         || type == URI.class
         || type == StoreService.class
         || type.getName().equals(JETCD_CLIENT);
@@ -22,6 +24,9 @@ final class StoreInjection {
   static Object of(TestStore store, Class<?> type) {
     if (type == TestStore.class) {
       return store;
+    }
+    if (type == CairnClient.class) {
+      return store.newClient();
     }
     if (type == URI.class) {
       return store.endpoint();

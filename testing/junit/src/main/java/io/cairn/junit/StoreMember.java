@@ -86,13 +86,13 @@ final class StoreMember {
   record World(
       TestClock time,
       TimeSource leaseTime,
-      AtomicBoolean leasesBegan,
+      AtomicBoolean leasesRestarted,
       TestClock raftTime,
       LocalNetwork network,
       Journal journal,
       int members) {}
 
-  /** The parts of one run, from a start to the next stop. */
+  /** The components that exist between a start and the next stop. */
   private record Running(
       MemberLanes lanes,
       LocalNetwork.Endpoint endpoint,
@@ -123,7 +123,7 @@ final class StoreMember {
     this.number = number;
     this.id = idOf(number);
     this.log = new JournalLog(world.journal(), name(number));
-    this.service = new SeenStore(this::kernel, world.journal(), world.leasesBegan());
+    this.service = new SeenStore(this::kernel, world.journal(), world.leasesRestarted());
   }
 
   static String name(int number) {
@@ -173,7 +173,7 @@ final class StoreMember {
     return now.kernel();
   }
 
-  /** Ends the watches that clients have open here. */
+  /** Interrupts the open watches of this member. */
   void cutWatches() {
     service.cutWatches();
   }
@@ -243,13 +243,13 @@ final class StoreMember {
     MetricRegistry metrics = new MetricRegistry();
     MemberComponent parts =
         DaggerMemberComponent.factory().create(scheduler, world.time(), log, LOGINS, GRPC, metrics);
-    EngineFolders folders = new EngineFolders(disk, engines::open, consensus::truncatedIndex);
+    EngineFolders directories = new EngineFolders(disk, engines::open, consensus::truncatedIndex);
     Kernel kernel =
         Kernel.open(
             kernelOptions(),
             new Kernel.Parts(
-                folders.open(),
-                folders,
+                directories.open(),
+                directories,
                 consensus,
                 endpoint,
                 parts.access(),
@@ -272,18 +272,18 @@ final class StoreMember {
 
   private Error fail(String what, Throwable cause) {
     if (failure == null) {
-      failure = new IllegalStateException(name(number) + " ended by itself: " + what, cause);
-      world.journal().note(name(number) + " ended by itself: " + what + ": " + cause);
+      failure = new IllegalStateException(name(number) + " failed: " + what, cause);
+      world.journal().note(name(number) + " failed: " + what + ": " + cause);
     }
-    throw new MemberEnded();
+    throw new MemberFailed();
   }
 
   /** Unwinds the task that was running when its member failed. */
-  private static final class MemberEnded extends Error {
+  private static final class MemberFailed extends Error {
     private static final long serialVersionUID = 1L;
 
-    private MemberEnded() {
-      super("the member has ended", null, false, false);
+    private MemberFailed() {
+      super("the member has failed", null, false, false);
     }
   }
 
@@ -298,7 +298,7 @@ final class StoreMember {
     running = null;
     now.endpoint().close();
     stopServing();
-    disk.hurry(true);
+    disk.skipDelays(true);
     try {
       if (failure == null) {
         now.kernel().stop();
@@ -306,7 +306,7 @@ final class StoreMember {
       now.lanes().close();
       now.kernel().close();
     } finally {
-      disk.hurry(false);
+      disk.skipDelays(false);
     }
   }
 
@@ -366,7 +366,7 @@ final class StoreMember {
       socket.bind(address());
       reserved = socket;
     } catch (IOException e) {
-      world.journal().note(name(number) + " cannot keep its port: " + e.getMessage());
+      world.journal().note(name(number) + " cannot reserve its port: " + e.getMessage());
     }
   }
 

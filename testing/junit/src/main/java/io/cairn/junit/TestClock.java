@@ -59,7 +59,7 @@ final class TestClock implements TimeSource, AutoCloseable {
   }
 
   /** A frozen view of this clock, which moves only when the test advances it. */
-  TimeSource standing() {
+  TimeSource frozen() {
     return new TimeSource() {
       @Override
       public long nanos() {
@@ -137,7 +137,8 @@ final class TestClock implements TimeSource, AutoCloseable {
     private final long number;
     private final Lane lane;
     private final Runnable task;
-    // Written by the cancelling thread, read by the lane; X4 allows a late cancellation.
+    // Written by the cancelling thread, read by the lane; rule X4 allows a task to run despite a
+    // late cancellation.
     private volatile boolean cancelled;
 
     private Timer(long dueNanos, long number, Lane lane, Runnable task) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
+import io.cairn.client.CairnClient;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -42,14 +43,14 @@ import org.jspecify.annotations.Nullable;
  * when it is closed.
  *
  * <ul>
- *   <li><b>Reach it</b> by {@link #endpoint} with any etcd client, by {@link #service} through
+ *   <li><b>Connect</b> by {@link #endpoint} with any etcd client, by {@link #newClient} through
  *       Java, or by {@link #put} and {@link #get} to set up and check data.
- *   <li><b>Move time</b> with {@link #advance}. Only that makes leases expire, unless {@link
+ *   <li><b>Advance time</b> with {@link #advance}. Only that makes leases expire, unless {@link
  *       CairnStore#realTime} is set.
  *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
  *       #slowDisk} and {@link #cutWatches}, each of which returns when the store serves again if it
  *       can; {@link #heal} undoes all faults.
- *   <li><b>See</b> its requests and responses with {@link #seen}.
+ *   <li><b>Inspect</b> its requests and responses with {@link #seen}.
  * </ul>
  *
  * <p>Members are numbered from 1. <b>Threads.</b> Any.
@@ -57,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class TestStore implements AutoCloseable {
   /** The real-time timeout for steps that take milliseconds on an idle machine. */
-  private static final long PATIENCE_NANOS = 60_000_000_000L;
+  private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long TICK_NANOS = StoreMember.HEARTBEAT_MILLIS * NANOS_PER_MILLI;
@@ -78,23 +79,23 @@ public final class TestStore implements AutoCloseable {
   private final LocalNetwork network = new LocalNetwork();
 
   /** Whether a lease was granted or renewed since the lease clock was last advanced. */
-  private final AtomicBoolean leasesBegan = new AtomicBoolean();
+  private final AtomicBoolean leasesRestarted = new AtomicBoolean();
 
   private final List<StoreMember> members;
-  private final SeenStore service = new SeenStore(this::serving, journal, leasesBegan);
+  private final SeenStore service = new SeenStore(this::serving, journal, leasesRestarted);
 
   // Guarded by this. The clients are closed in reverse order of creation.
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();
 
   private TestStore(int count, boolean leasesFollowTime) {
-    TimeSource ofLeases = leasesFollowTime ? leaseTime : leaseTime.standing();
+    TimeSource leaseClock = leasesFollowTime ? leaseTime : leaseTime.frozen();
     StoreMember.World world =
-        new StoreMember.World(time, ofLeases, leasesBegan, raftTime, network, journal, count);
+        new StoreMember.World(time, leaseClock, leasesRestarted, raftTime, network, journal, count);
     this.members =
         IntStream.rangeClosed(1, count).mapToObj(number -> new StoreMember(world, number)).toList();
   }
 
-  /** Starts a store of one member, for tests without JUnit's extension; close it at the end. */
+  /** Starts a single-member store without the JUnit extension. The caller must close it. */
   public static TestStore start() {
     return start(1);
   }
@@ -110,8 +111,7 @@ public final class TestStore implements AutoCloseable {
 
   static TestStore start(int members, boolean leasesFollowTime) {
     if (members != 1 && members != 3 && members != 5) {
-      throw new IllegalArgumentException(
-          "wanted a store of 1, 3 or 5 members, not '" + members + "'");
+      throw new IllegalArgumentException("a test store has 1, 3 or 5 members, not " + members);
     }
     TestStore store = new TestStore(members, leasesFollowTime);
     try {
@@ -155,15 +155,31 @@ public final class TestStore implements AutoCloseable {
     return members.stream().map(member -> endpoint(member.number())).toList();
   }
 
+  /** Creates a client that sends its requests to the leader. It is closed with the store. */
+  public CairnClient newClient() {
+    return newClient(service);
+  }
+
+  /** Creates a client of one member, like that of an application that embeds the member. */
+  public CairnClient newClient(int member) {
+    return newClient(service(member));
+  }
+
+  private CairnClient newClient(StoreService store) {
+    CairnClient client = CairnClient.of(store);
+    closeFirst(client);
+    return client;
+  }
+
   /**
-   * The store's Java API, which bypasses the network. The leader serves the calls, if there is one.
-   * {@link Caller#LOCAL} has all permissions.
+   * The interface that transports use. The leader serves the calls, if there is one. {@link
+   * Caller#LOCAL} has all permissions.
    */
   public StoreService service() {
     return service;
   }
 
-  /** The Java API of one member. */
+  /** The interface that the transports of one member use. */
   public StoreService service(int member) {
     return member(member).service();
   }
@@ -174,7 +190,7 @@ public final class TestStore implements AutoCloseable {
         await(service.kv().put(Caller.LOCAL, PutRequest.of(Bytes.utf8(key), Bytes.utf8(value))));
   }
 
-  /** The value of a key, if there is such a key. */
+  /** The value of a key, if the key exists. */
   public Optional<String> get(String key) {
     return Optional.ofNullable(read(KeyRange.single(Bytes.utf8(key))).get(key));
   }
@@ -211,11 +227,11 @@ public final class TestStore implements AutoCloseable {
    */
   public void advance(Duration duration) {
     if (duration.isNegative()) {
-      throw new IllegalArgumentException("time does not go back by '" + duration + "'");
+      throw new IllegalArgumentException("the duration must not be negative, but is " + duration);
     }
-    journal.note("time moves on by " + duration.toString().substring(2).toLowerCase(Locale.ROOT));
+    journal.note("time advances by " + duration.toString().substring(2).toLowerCase(Locale.ROOT));
     // The store adds up to a millisecond to each lease, so that none expires early in real time.
-    boolean isRounded = leasesBegan.getAndSet(false);
+    boolean isRounded = leasesRestarted.getAndSet(false);
     leaseTime.advance(duration.toNanos() + (isRounded ? NANOS_PER_MILLI : 0));
     time.advance(duration.toNanos());
     StoreMember leader = findLeader();
@@ -287,7 +303,7 @@ public final class TestStore implements AutoCloseable {
           "no member can take over from the leader; this needs @CairnStore(members = 3), and all"
               + " members running and connected");
     }
-    journal.note(StoreMember.name(leader.number()) + " is killed while it leads");
+    journal.note(StoreMember.name(leader.number()) + " (the leader) is killed");
     leader.stop();
     awaitLeader();
     return leader.number();
@@ -299,7 +315,7 @@ public final class TestStore implements AutoCloseable {
    */
   public void partition(int... side) {
     journal.note(
-        "cut off: "
+        "partitioned from the other members: "
             + Arrays.stream(side).mapToObj(StoreMember::name).collect(Collectors.joining(", ")));
     network.separate(
         Arrays.stream(side).mapToObj(number -> member(number).id()).collect(Collectors.toSet()));
@@ -314,16 +330,16 @@ public final class TestStore implements AutoCloseable {
     members.forEach(member -> member.disk().slowDown(sync.toNanos()));
   }
 
-  /** Cuts off all watches of clients, as a broken connection does. Clients resume them. */
+  /** Interrupts all watches, as a broken connection does. Clients resume them. */
   public void cutWatches() {
-    journal.note("all watches are cut off");
+    journal.note("all watches are interrupted");
     service.cutWatches();
     members.forEach(StoreMember::cutWatches);
   }
 
   /** Undoes all faults: all members run, reach each other, and have fast disks. */
   public void heal() {
-    journal.note("all faults are taken back");
+    journal.note("all faults are undone");
     members.forEach(member -> member.disk().slowDown(0));
     network.separate(Set.of());
     startMembers();
@@ -337,7 +353,7 @@ public final class TestStore implements AutoCloseable {
     return journal.lines();
   }
 
-  /** Registers {@code client} to be closed first; after the store, closing it would block. */
+  /** Closes {@code client} before the store, because closing it afterwards would block. */
   synchronized void closeFirst(AutoCloseable client) {
     clients.push(client);
   }
@@ -350,11 +366,11 @@ public final class TestStore implements AutoCloseable {
   /** Closes a client now, if it is still open. */
   synchronized void close(AutoCloseable client) {
     if (clients.remove(client)) {
-      end(client);
+      closeNow(client);
     }
   }
 
-  private void end(AutoCloseable client) {
+  private void closeNow(AutoCloseable client) {
     try {
       client.close();
     } catch (Exception e) {
@@ -381,7 +397,7 @@ public final class TestStore implements AutoCloseable {
 
   private synchronized void closeClients() {
     while (!clients.isEmpty()) {
-      end(clients.pop());
+      closeNow(clients.pop());
     }
   }
 
@@ -395,7 +411,7 @@ public final class TestStore implements AutoCloseable {
   private StoreMember member(int number) {
     if (number < 1 || number > members.size()) {
       throw new IllegalArgumentException(
-          "the store has the members 1 to " + members.size() + ", not '" + number + "'");
+          "member " + number + " does not exist; members are numbered from 1 to " + members.size());
     }
     return members.get(number - 1);
   }
@@ -455,11 +471,12 @@ public final class TestStore implements AutoCloseable {
    * timeouts. The pauses between ticks grow, because messages take real time.
    */
   private void awaitLeader() {
-    leasesBegan.set(true); // A new leader restarts the TTL of every lease.
-    long until = System.nanoTime() + PATIENCE_NANOS;
+    leasesRestarted.set(true); // A new leader restarts the TTL of every lease.
+    long until = System.nanoTime() + TIMEOUT_NANOS;
     for (long pause = PAUSE_NANOS_MIN; findLeader() == null; pause += pause / 8) {
       if (System.nanoTime() - until > 0) {
-        throw new IllegalStateException("no leader was elected; the store saw " + seen());
+        throw new IllegalStateException(
+            "no leader was elected within a minute; recent activity: " + seen());
       }
       if (Thread.currentThread().isInterrupted()) {
         throw interrupted();
@@ -469,7 +486,7 @@ public final class TestStore implements AutoCloseable {
     }
   }
 
-  /** Waits for an answer, but not beyond the time limit of the test, which interrupts it. */
+  /** Waits for a response. The test's time limit interrupts the wait. */
   private <R> R await(CompletionStage<R> stage) {
     try {
       return stage.toCompletableFuture().get();
@@ -485,6 +502,6 @@ public final class TestStore implements AutoCloseable {
   }
 
   private static IllegalStateException interrupted() {
-    return new IllegalStateException("interrupted while the store had not answered yet");
+    return new IllegalStateException("the thread was interrupted while it waited for the store");
   }
 }

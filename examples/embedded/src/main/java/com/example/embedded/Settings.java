@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package com.example.embedded;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.Entry;
+import io.cairn.client.Keys;
+import io.cairn.client.Mirror;
+import java.util.Optional;
+
+/** A configuration cache that follows a prefix. */
+final class Settings implements AutoCloseable {
+  private final Mirror mirror;
+
+  Settings(CairnClient cairn) {
+    mirror = cairn.mirror(Keys.prefix("config/"));
+  }
+
+  Optional<String> get(String name) {
+    return mirror.get("config/" + name).map(Entry::value);
+  }
+
+  @Override
+  public void close() {
+    mirror.close();
+  }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * The operations of a {@link CairnClient} as futures.
+ *
+ * <p>Each operation runs on a new virtual thread, which also runs the actions that depend on its
+ * future, so these may block. Operations that are in flight together may execute in any order.
+ * Cancelling a future interrupts its operation.
+ */
+@ThreadSafe
+public final class AsyncClient {
+  private final CairnClient client;
+
+  AsyncClient(CairnClient client) {
+    this.client = client;
+  }
+
+  /** Runs {@link CairnClient#get(String)}. */
+  public CompletableFuture<Optional<Entry>> get(String key) {
+    return call(cairn -> cairn.get(key));
+  }
+
+  /** Reads all pages of {@link CairnClient#list(Keys)}. */
+  public CompletableFuture<List<Entry>> list(Keys keys) {
+    return call(cairn -> cairn.list(keys).stream().toList());
+  }
+
+  /** Runs {@link CairnClient#put(String, String)}. */
+  public CompletableFuture<Long> put(String key, String value) {
+    return call(cairn -> cairn.put(key, value));
+  }
+
+  /** Runs {@link CairnClient#delete(String)}. */
+  public CompletableFuture<Boolean> delete(String key) {
+    return call(cairn -> cairn.delete(key));
+  }
+
+  /** Runs {@link CairnClient#update(String, Function)}. */
+  public CompletableFuture<String> update(String key, Function<Optional<String>, String> function) {
+    return call(cairn -> cairn.update(key, function));
+  }
+
+  /** Runs {@link Transaction#commit}. */
+  public CompletableFuture<Transaction.Result> commit(Transaction transaction) {
+    return call(_ -> transaction.commit());
+  }
+
+  /** Runs {@link CairnClient#lock(String)}. Cancelling the future leaves the lock's queue. */
+  public CompletableFuture<Lock> lock(String name) {
+    return call(cairn -> cairn.lock(name));
+  }
+
+  /** Runs {@link Election#campaign(String)}. Cancelling the future withdraws the candidate. */
+  public CompletableFuture<Leadership> campaign(String election, String value) {
+    return call(cairn -> cairn.election(election).campaign(value));
+  }
+
+  /**
+   * Runs any blocking operation. If the future is cancelled or times out first, a result that is
+   * {@link AutoCloseable}, such as a lock, is closed.
+   */
+  public <T> CompletableFuture<T> call(Function<CairnClient, T> operation) {
+    CompletableFuture<T> future = new CompletableFuture<>();
+    Thread worker = Thread.ofVirtual().name("cairn-client").start(() -> run(operation, future));
+    var _ =
+        future.whenComplete((_, failure) -> {
+          // After a failure of the operation itself, the worker is running dependent actions.
+          if (failure instanceof CancellationException || failure instanceof TimeoutException) {
+            worker.interrupt();
+          }
+        });
+    return future;
+  }
+
+  private <T> void run(Function<CairnClient, T> operation, CompletableFuture<T> future) {
+    try {
+      T result = operation.apply(client);
+      if (!future.complete(result) && result instanceof AutoCloseable unwanted) {
+        unwanted.close();
+      }
+    } catch (Exception | Error e) {
+      future.completeExceptionally(e);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Random, exponentially growing pauses, so that competing clients do not retry together. */
+final class Backoff {
+  private static final long FIRST_NANOS = 1_000_000;
+
+  /** The longest pause is about a quarter of a second. */
+  private static final int DOUBLINGS_MAX = 8;
+
+  private Backoff() {}
+
+  /** The pause after the failed {@code attempt}, which counts from 0. */
+  static long nanos(int attempt) {
+    return ThreadLocalRandom.current()
+        .nextLong(FIRST_NANOS << Math.clamp(attempt, 0, DOUBLINGS_MAX));
+  }
+
+  static void pause(int attempt, Supplier<String> action) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos(attempt));
+    } catch (InterruptedException e) {
+      throw CairnException.interrupted(action.get(), false);
+    }
+  }
+}

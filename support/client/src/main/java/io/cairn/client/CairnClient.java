@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.CompactRequest;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.StoreService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Keys, transactions, watches, leases, locks and elections of a store in this JVM.
+ *
+ * <pre>{@code
+ * cairn.put("config/port", "80");
+ * Optional<String> port = cairn.get("config/port").map(Entry::value);
+ * try (Lock lock = cairn.lock("migration")) {
+ *   cairn.when(lock.isStillHeld()).then(put("schema", "2")).commit();
+ * }
+ * }</pre>
+ *
+ * <p>Strings are stored as UTF-8, and arrays are copied. Reads are linearizable. The client has all
+ * permissions, even while authentication is enabled.
+ *
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> Methods block until the store responds, which suits
+ * virtual threads; {@link #async} offers futures. <b>Failure.</b> Methods throw {@link
+ * CairnException} if the store refuses a request or the thread is interrupted, and {@link
+ * IllegalArgumentException} for an invalid argument, such as an empty key.
+ */
+@ThreadSafe
+public final class CairnClient implements AutoCloseable {
+  /** The TTL of a lock or a leadership unless the caller chooses one. */
+  public static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+
+  private final Session session;
+
+  private CairnClient(StoreService store) {
+    this.session = new Session(store);
+  }
+
+  /** Creates a client of {@code store}. Close the client before the store. */
+  public static CairnClient of(StoreService store) {
+    return new CairnClient(store);
+  }
+
+  /** Reads a key. */
+  public Optional<Entry> get(String key) {
+    return session.get(Keys.key(key));
+  }
+
+  /** Reads a binary key. */
+  public Optional<Entry> get(byte[] key) {
+    return session.get(Keys.key(key));
+  }
+
+  /** Lists {@code keys} at the current revision. */
+  public Listing list(Keys keys) {
+    return new Listing(session, keys, 0);
+  }
+
+  /** Lists {@code keys} as they were at {@code revision}, which must not have been compacted. */
+  public Listing list(Keys keys, long revision) {
+    return new Listing(session, keys, requirePositive(revision));
+  }
+
+  /** Counts {@code keys} without reading their values. */
+  public long count(Keys keys) {
+    return session.count(keys).count();
+  }
+
+  /** Sets a key and detaches it from any lease. Returns the revision of the write. */
+  public long put(String key, String value) {
+    return put(Op.put(key, value));
+  }
+
+  /** Sets a key to a binary value. Returns the revision of the write. */
+  public long put(String key, byte[] value) {
+    return put(Op.put(key, value));
+  }
+
+  /** Sets a binary key. Returns the revision of the write. */
+  public long put(byte[] key, byte[] value) {
+    return put(Op.put(key, value));
+  }
+
+  /** Sets a key that is deleted when {@code lease} ends. Returns the revision of the write. */
+  public long put(String key, String value, Lease lease) {
+    return put(Op.put(key, value).attachedTo(lease));
+  }
+
+  /**
+   * Sets a key that is deleted after {@code ttl}, which is rounded up as for {@link #lease}.
+   * Returns the revision of the write.
+   */
+  public long put(String key, String value, Duration ttl) {
+    return put(Op.put(key, value).attachedTo(Lease.grant(session, ttl).id()));
+  }
+
+  private long put(Op.Put put) {
+    return session
+        .write(() -> "put " + put.keys(), store -> store.kv().put(Caller.LOCAL, put.request()))
+        .header()
+        .revision();
+  }
+
+  /** Deletes a key, and returns whether it existed. */
+  public boolean delete(String key) {
+    return delete(Keys.key(key)) > 0;
+  }
+
+  /** Deletes {@code keys} atomically, and returns how many existed. */
+  public long delete(Keys keys) {
+    DeleteRequest request = new DeleteRequest(keys.range(), false);
+    return session
+        .write(() -> "delete " + keys, store -> store.kv().delete(Caller.LOCAL, request))
+        .deleted();
+  }
+
+  /**
+   * Replaces the value of a key atomically, and returns the new value. The key keeps its lease.
+   *
+   * <p>If another client writes the key first, {@code function} is called again with the newer
+   * value, so it must not have side effects. An exception from it leaves the key unchanged. A write
+   * whose {@linkplain CairnException#isOutcomeUnknown outcome is unknown} is not repeated.
+   *
+   * @param function computes the new value from the old one, which is empty for a missing key
+   * @throws IllegalStateException if the old value is not valid UTF-8
+   */
+  public String update(String key, Function<Optional<String>, String> function) {
+    return update(Keys.key(key), old -> Utf8.encode(function.apply(old.map(Entry::exactValue))))
+        .toUtf8();
+  }
+
+  /** Works like {@link #update(String, Function)}, and passes {@code initial} for a missing key. */
+  public String update(String key, String initial, UnaryOperator<String> function) {
+    return update(key, old -> function.apply(old.orElse(initial)));
+  }
+
+  private Bytes update(Key key, Function<Optional<Entry>, Bytes> function) {
+    for (int attempt = 0; ; attempt++) {
+      Optional<Entry> old = session.get(key);
+      Bytes value = function.apply(old);
+      Condition unchanged = old.map(Entry::isUnchanged).orElseGet(key::isAbsent);
+      Op.Put put = new Op.Put(key, value, old.map(Entry::lease).orElse(0L));
+      if (when(unchanged).then(put).commit().succeeded()) {
+        return value;
+      }
+      Backoff.pause(attempt, () -> "update " + key);
+    }
+  }
+
+  /** Works like {@link #update(String, Function)} for binary keys and values. */
+  public byte[] updateBytes(Key key, Function<Optional<byte[]>, byte[]> function) {
+    return update(key, old -> Bytes.of(function.apply(old.map(Entry::valueBytes)).clone()))
+        .toByteArray();
+  }
+
+  /** Begins a transaction that depends on all of {@code conditions}. */
+  public Transaction.When when(Condition... conditions) {
+    return new Transaction.When(session, List.of(conditions));
+  }
+
+  /** Executes {@code operations} in one transaction without conditions. */
+  public Transaction.Result atomically(Op... operations) {
+    return when().then(operations).commit();
+  }
+
+  /** Discards the history before {@code revision}. */
+  public void compact(long revision) {
+    CompactRequest request = new CompactRequest(requirePositive(revision), false);
+    var _ =
+        session.write(
+            () -> "compact at revision " + revision,
+            store -> store.kv().compact(Caller.LOCAL, request));
+  }
+
+  /** Calls {@code listener} for each later change of {@code keys}, once and in order. */
+  public Watch watch(Keys keys, Consumer<Change> listener) {
+    return Watch.start(session, keys, 0, Watch.Subscriber.of(listener));
+  }
+
+  /** Calls {@code listener} for each change of {@code keys} at or after {@code revision}. */
+  public Watch watch(Keys keys, long revision, Consumer<Change> listener) {
+    return Watch.start(session, keys, requirePositive(revision), Watch.Subscriber.of(listener));
+  }
+
+  /** Loads {@code keys} into memory, and keeps that copy current until it is closed. */
+  public Mirror mirror(Keys keys) {
+    return mirror(keys, _ -> {});
+  }
+
+  /**
+   * Mirrors {@code keys}, and calls {@code listener} for each existing key and then for each
+   * change, without a gap. The calls for the existing keys are made before this method returns.
+   */
+  public Mirror mirror(Keys keys, Consumer<Change> listener) {
+    return new Mirror(session, keys, (changes, _) -> Watch.forEach(changes, listener));
+  }
+
+  /**
+   * Grants a lease and renews it until it is closed.
+   *
+   * @param ttl how long the lease outlives this process; it is rounded up to whole seconds and to
+   *     the store's minimum, which is two seconds by default
+   */
+  public Lease lease(Duration ttl) {
+    return Lease.keptAlive(session, ttl);
+  }
+
+  /** Waits for a lock with the {@linkplain #DEFAULT_TTL default TTL}. */
+  public Lock lock(String name) {
+    return lock(name, DEFAULT_TTL);
+  }
+
+  /**
+   * Waits for a lock. The wait continues through leader changes and outages.
+   *
+   * @param ttl how long the lock stays held after this process has died
+   */
+  public Lock lock(String name, Duration ttl) {
+    return Contender.forLock(session, name, ttl).acquire();
+  }
+
+  /** Tries to acquire a lock with the {@linkplain #DEFAULT_TTL default TTL}. */
+  public Optional<Lock> tryLock(String name, Duration timeout) {
+    return tryLock(name, timeout, DEFAULT_TTL);
+  }
+
+  /**
+   * Waits at most {@code timeout} for other holders to release a lock. A free lock is acquired even
+   * with a timeout of zero.
+   *
+   * @param ttl how long the lock stays held after this process has died
+   */
+  public Optional<Lock> tryLock(String name, Duration timeout, Duration ttl) {
+    return Contender.forLock(session, name, ttl).tryAcquire(timeout);
+  }
+
+  /** Returns the election with that name, which needs no setup. */
+  public Election election(String name) {
+    return new Election(session, name);
+  }
+
+  /** Returns a view of this client whose methods return futures. */
+  public AsyncClient async() {
+    return new AsyncClient(this);
+  }
+
+  /**
+   * Ends all watches, leases, locks and leaderships of this client. Holders are told that their
+   * lease is lost, and calls in progress fail. The store keeps running.
+   */
+  @Override
+  public void close() {
+    session.close();
+  }
+
+  private static long requirePositive(long revision) {
+    if (revision <= 0) {
+      throw new IllegalArgumentException("a revision must be positive, but is " + revision);
+    }
+    return revision;
+  }
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.coordination.CoordinationException;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/** A request failed. The message says what was attempted and why it failed. */
+public final class CairnException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  @SuppressWarnings("serial") // Exceptions are not serialized here.
+  private final Reason reason;
+
+  private final boolean isOutcomeUnknown;
+  private final boolean isRetryable;
+
+  private CairnException(
+      String action, String why, Reason reason, boolean isOutcomeUnknown, boolean isRetryable) {
+    super(
+        "cannot "
+            + action
+            + ": "
+            + why
+            + (isOutcomeUnknown ? "; the write may have taken effect" : ""));
+    this.reason = reason;
+    this.isOutcomeUnknown = isOutcomeUnknown;
+    this.isRetryable = isRetryable;
+  }
+
+  /** Translates the failure of a future. The new exception has the caller's stack trace. */
+  static CairnException of(String action, Throwable failure, boolean isWrite) {
+    return switch (unwrap(failure)) {
+      case StoreException refusal -> refused(action, refusal, isWrite);
+      // A contender is refused only if its key is gone.
+      case CoordinationException _ -> leaseLost(action);
+      case Throwable other -> {
+        var internal =
+            refused(action, new StoreException(new Reason.Internal(other.toString())), isWrite);
+        internal.initCause(other);
+        yield internal;
+      }
+    };
+  }
+
+  static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure.getCause();
+    boolean isWrapper =
+        failure instanceof CompletionException || failure instanceof ExecutionException;
+    return isWrapper && cause != null ? unwrap(cause) : failure;
+  }
+
+  private static CairnException refused(String action, StoreException refusal, boolean isWrite) {
+    Reason reason = refusal.reason();
+    boolean isUnknown = isWrite && mayFollowExecution(reason);
+    return new CairnException(
+        action, String.valueOf(refusal.getMessage()), reason, isUnknown, isTemporary(reason));
+  }
+
+  static CairnException leaseLost(String action) {
+    return new CairnException(
+        action, "its lease has ended", new Reason.LeaseNotFound(), false, false);
+  }
+
+  static CairnException closed(String action, boolean isOutcomeUnknown) {
+    return new CairnException(
+        action, "the client is closed", new Reason.Stopped(), isOutcomeUnknown, false);
+  }
+
+  /** Also restores the thread's interrupt status. */
+  static CairnException interrupted(String action, boolean isOutcomeUnknown) {
+    Thread.currentThread().interrupt();
+    return new CairnException(
+        action,
+        "the thread was interrupted",
+        new Reason.RequestCanceled(),
+        isOutcomeUnknown,
+        false);
+  }
+
+  private static boolean mayFollowExecution(Reason reason) {
+    return reason instanceof Reason.TimedOut
+        || reason instanceof Reason.DeadlineExceeded
+        || reason instanceof Reason.Stopped
+        || reason instanceof Reason.AnswerTooLarge
+        || reason instanceof Reason.Internal;
+  }
+
+  private static boolean isTemporary(Reason reason) {
+    return reason instanceof Reason.TimedOut
+        || reason instanceof Reason.DeadlineExceeded
+        || reason instanceof Reason.Stopped
+        || reason instanceof Reason.NoLeader
+        || reason instanceof Reason.NotLeader
+        || reason instanceof Reason.NotPrimaryLessor
+        || reason instanceof Reason.LeaderChanged
+        || reason instanceof Reason.ProposalDropped
+        || reason instanceof Reason.TooManyRequests
+        || reason instanceof Reason.ResponsesExhausted;
+  }
+
+  /**
+   * The cause, for programs. It is {@link Reason.RequestCanceled} after an interrupt, and {@link
+   * Reason.Stopped} if the client is closed.
+   */
+  public Reason reason() {
+    return reason;
+  }
+
+  /** Whether a write may have taken effect, or may still do so. Otherwise nothing has changed. */
+  public boolean isOutcomeUnknown() {
+    return isOutcomeUnknown;
+  }
+
+  /**
+   * Whether the same request may succeed later, for example after an election. Check {@link
+   * #isOutcomeUnknown} before repeating a write that is not idempotent.
+   */
+  public boolean isRetryable() {
+    return isRetryable;
+  }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.EventFormat;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.StoreService;
+import io.cairn.spi.store.WatchMessage;
+import io.cairn.spi.store.WatchRequest;
+import io.cairn.spi.store.WatchStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the changes of some keys from a watch stream. After a failure, the next read opens a new
+ * stream at the first revision that has not been returned.
+ *
+ * <p><b>Threads.</b> One at a time, except for {@link #cancel} and {@link #requestProgress}.
+ */
+final class ChangeFeed {
+  private final StoreService store;
+  private final Keys keys;
+
+  /** Released when the reading thread may have something to do. */
+  private final Semaphore wakes = new Semaphore(0);
+
+  // Any thread sets these and then wakes the reading thread.
+  private final AtomicBoolean wantsProgress = new AtomicBoolean();
+  private volatile boolean cancelled;
+
+  private @Nullable WatchStream stream;
+  private long nextRevision;
+
+  /** Begins at {@code revision}, or after the current revision if that is 0. */
+  ChangeFeed(StoreService store, Keys keys, long revision) {
+    this.store = store;
+    this.keys = keys;
+    this.nextRevision = revision;
+  }
+
+  /** Waits until the store has accepted the watch. Returns the revision before its first one. */
+  long open() {
+    var _ = next();
+    return nextRevision - 1;
+  }
+
+  /** Waits for the next batch, which may have no changes. Returns null once cancelled. */
+  Watch.@Nullable Batch next() {
+    try {
+      WatchStream open = connect();
+      while (!cancelled) {
+        if (wantsProgress.getAndSet(false)) {
+          open.requestProgress();
+        }
+        WatchMessage message = open.next();
+        if (message != null) {
+          return take(message);
+        }
+        wakes.acquire();
+        var _ = wakes.drainPermits();
+      }
+      return null;
+    } catch (StoreException refusal) {
+      disconnect();
+      throw CairnException.of("watch " + keys, refusal, false);
+    } catch (InterruptedException e) {
+      throw CairnException.interrupted("watch " + keys, false);
+    }
+  }
+
+  private WatchStream connect() {
+    WatchStream open = stream;
+    if (open == null) {
+      open = store.watch().open(Caller.LOCAL, wakes::release);
+      stream = open;
+      KeyRange range = keys.range();
+      // Progress notifications keep the resume revision of idle keys ahead of compactions.
+      open.create(
+          new WatchRequest(
+              range.key(), range.end(), nextRevision, true, false, false, true, 0, false));
+    }
+    return open;
+  }
+
+  private Watch.Batch take(WatchMessage message) {
+    List<Change> changes = new ArrayList<>();
+    long afterHeader = message.header().revision() + 1;
+    nextRevision =
+        switch (message) {
+          case WatchMessage.Created _ -> nextRevision == 0 ? afterHeader : nextRevision;
+          case WatchMessage.Progress _ -> Math.max(nextRevision, afterHeader);
+          case WatchMessage.Events events -> {
+            for (Bytes run : events.runs()) {
+              EventFormat.forEach(
+                  run,
+                  (deletion, kv, previous) -> changes.add(Change.decode(deletion, kv, previous)));
+            }
+            // The header may be ahead of the events while the watch catches up.
+            yield changes.isEmpty() ? nextRevision : changes.getLast().revision() + 1;
+          }
+          case WatchMessage.Refused refused -> throw new StoreException(refused.reason());
+          case WatchMessage.Canceled ended ->
+              throw new StoreException(
+                  Objects.requireNonNullElseGet(
+                      ended.reason(), () -> new Reason.Compacted(ended.compactRevision())));
+        };
+    return new Watch.Batch(changes, nextRevision - 1);
+  }
+
+  /** Sets the revision at which the next stream begins. */
+  void skipTo(long revision) {
+    nextRevision = revision;
+  }
+
+  /** Waits before a retry, unless the feed is woken or cancelled. */
+  void pause(long nanos) {
+    try {
+      var _ = wakes.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      throw CairnException.interrupted("watch " + keys, false);
+    }
+  }
+
+  void requestProgress() {
+    wantsProgress.set(true);
+    wakes.release();
+  }
+
+  void cancel() {
+    cancelled = true;
+    wakes.release();
+  }
+
+  boolean isCancelled() {
+    return cancelled;
+  }
+
+  void disconnect() {
+    if (stream != null) {
+      stream.close();
+      stream = null;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
+
+/**
+ * An election among the clients of a store, compatible with {@code etcdctl elect}. Candidates lead
+ * in order of arrival, and each publishes a value, such as its address.
+ */
+@ThreadSafe
+public final class Election {
+  private final Session session;
+  private final Bytes name;
+  private final Keys candidates;
+
+  Election(Session session, String name) {
+    this.session = session;
+    this.name = Contender.encodeName(name);
+    this.candidates = Keys.prefix(name + "/");
+  }
+
+  /**
+   * Waits until this candidate leads, with the {@linkplain CairnClient#DEFAULT_TTL default TTL}.
+   */
+  public Leadership campaign(String value) {
+    return campaign(value, CairnClient.DEFAULT_TTL);
+  }
+
+  /**
+   * Waits until this candidate leads. The wait continues through outages of the store.
+   *
+   * @param ttl how long the other candidates wait after this process has died
+   */
+  public Leadership campaign(String value, Duration ttl) {
+    return new Leadership(
+        session, Contender.forElection(session, name, Utf8.encode(value), ttl).acquire());
+  }
+
+  /** Reads the value of the current leader, if there is one. */
+  public Optional<String> leader() {
+    return oldest(new Listing(session, candidates, 0)).map(Entry::value);
+  }
+
+  /**
+   * Calls {@code listener} with the leader's value before this method returns, and again when the
+   * leader or its value changes. The value is empty while there is no leader. Changes in quick
+   * succession may be reported as one.
+   */
+  public Watch observe(Consumer<Optional<String>> listener) {
+    // Holds the revision of the value that was reported last, or 0 if there was no leader.
+    AtomicLong reported = new AtomicLong(-1);
+    return new Mirror(
+            session,
+            candidates,
+            (_, entries) -> {
+              Optional<Entry> leader = oldest(entries);
+              long revision = leader.map(Entry::modRevision).orElse(0L);
+              if (reported.getAndSet(revision) != revision) {
+                listener.accept(leader.map(Entry::value));
+              }
+            })
+        .watch();
+  }
+
+  private static Optional<Entry> oldest(Iterable<Entry> candidates) {
+    return StreamSupport.stream(candidates.spliterator(), false)
+        .min(Comparator.comparingLong(Entry::createRevision));
+  }
+}

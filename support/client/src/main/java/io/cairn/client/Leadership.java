@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** One term as the leader of an {@link Election}. It has the guarantees of a {@link Lock}. */
+@ThreadSafe
+public final class Leadership implements AutoCloseable {
+  private final Session session;
+  private final Lock lock;
+
+  Leadership(Session session, Lock lock) {
+    this.session = session;
+    this.lock = lock;
+  }
+
+  /** Replaces the leader's value. Returns false, and changes nothing, if the term has ended. */
+  public boolean proclaim(String value) {
+    return new Transaction.When(session, List.of(isStillHeld()))
+        .then(lock.put(Utf8.encode(value)))
+        .commit()
+        .succeeded();
+  }
+
+  /** A number that is greater for each later term; see {@link Lock#fencingToken}. */
+  public long fencingToken() {
+    return lock.fencingToken();
+  }
+
+  /** Whether the term is neither closed nor known to be lost. This does not contact the store. */
+  public boolean isHeld() {
+    return lock.isHeld();
+  }
+
+  /** The condition that this term lasts at the moment when a transaction commits. */
+  public Condition isStillHeld() {
+    return lock.isStillHeld();
+  }
+
+  /** Completes when the leadership is lost. The future fails if the leader resigns first. */
+  public CompletableFuture<Void> lost() {
+    return lock.lost();
+  }
+
+  /** Resigns, so that the next candidate leads. */
+  @Override
+  public void close() {
+    lock.close();
+  }
+}

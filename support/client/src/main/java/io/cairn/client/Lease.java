@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.LeaseService;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A lease that is renewed until it is closed. Its keys are deleted when it ends.
+ *
+ * <p>A virtual thread renews the lease after each third of its TTL. The lease is lost if the store
+ * no longer has it, or if no renewal is confirmed for a whole TTL. That time is counted from the
+ * moment a renewal is sent, so the holder gives the lease up before the store lets it expire.
+ */
+@ThreadSafe
+public final class Lease implements AutoCloseable {
+  /** Leaves room for the arithmetic on {@link System#nanoTime}. */
+  private static final long TTL_NANOS_MAX = Long.MAX_VALUE / 2;
+
+  private final Session session;
+  private final long id;
+  private final Duration ttl;
+  private final long ttlNanos;
+  private final Thread renewer = Thread.ofVirtual().name("cairn-client-lease").unstarted(this::run);
+  private final Session.Resource resource = this::abort;
+
+  /** Set once, by the first thread that closes the lease or finds it lost. */
+  private final AtomicBoolean ended = new AtomicBoolean();
+
+  private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+  /** Completes after the first attempt to revoke the lease. */
+  private final CompletableFuture<Void> revoked = new CompletableFuture<>();
+
+  /** The earliest time at which the store may let the lease expire. Only the renewer writes it. */
+  private volatile long deadlineNanos;
+
+  private Lease(Session session, LeaseService.Granted granted, long sentNanos) {
+    this.session = session;
+    this.id = granted.id();
+    this.ttl = Duration.ofSeconds(granted.ttlSeconds());
+    this.ttlNanos = Math.min(TimeUnit.NANOSECONDS.convert(ttl), TTL_NANOS_MAX);
+    this.deadlineNanos = sentNanos + ttlNanos;
+  }
+
+  /** Grants a lease that is not renewed. */
+  static LeaseService.Granted grant(Session session, Duration ttl) {
+    if (!ttl.isPositive()) {
+      throw new IllegalArgumentException("a TTL must be positive, but is " + ttl);
+    }
+    long seconds = Math.ceilDiv(TimeUnit.NANOSECONDS.convert(ttl), 1_000_000_000L);
+    return session.write(
+        () -> "grant a lease of " + seconds + " s",
+        store -> store.lease().grant(Caller.LOCAL, 0, seconds));
+  }
+
+  static Lease keptAlive(Session session, Duration ttl) {
+    long sentNanos = System.nanoTime();
+    Lease lease = new Lease(session, grant(session, ttl), sentNanos);
+    try {
+      session.register(lease.resource, () -> "renew a lease");
+    } catch (CairnException closed) {
+      lease.lose();
+      throw closed;
+    } finally {
+      lease.renewer.start();
+    }
+    return lease;
+  }
+
+  /** The id of the lease, which {@code etcdctl} prints in hexadecimal. */
+  public long id() {
+    return id;
+  }
+
+  /** The TTL that the store granted. */
+  public Duration ttl() {
+    return ttl;
+  }
+
+  /** Whether the lease is neither closed nor known to be lost. This does not contact the store. */
+  public boolean isAlive() {
+    if (remainingNanos() <= 0) {
+      lose();
+    }
+    return !ended.get();
+  }
+
+  /**
+   * Completes when the lease is lost or its client is closed. The future fails if the lease is
+   * closed first. Dependent actions run on a virtual thread and may block. Each call creates a
+   * future, so poll with {@link #isAlive} instead.
+   */
+  public CompletableFuture<Void> lost() {
+    return lost.copy();
+  }
+
+  /**
+   * Revokes the lease, which deletes its keys. If the store is unavailable, this returns after one
+   * attempt; further attempts follow in the background until the lease would have expired.
+   */
+  @Override
+  public void close() {
+    end(() -> lost.cancel(false));
+    revoked.join();
+  }
+
+  void lose() {
+    end(() -> lost.complete(null));
+  }
+
+  private void end(Runnable notification) {
+    if (ended.compareAndSet(false, true)) {
+      Session.THREADS.execute(notification);
+      renewer.interrupt();
+    }
+  }
+
+  private CompletableFuture<?> abort() {
+    lose();
+    return revoked;
+  }
+
+  private long remainingNanos() {
+    return deadlineNanos - System.nanoTime();
+  }
+
+  private void run() {
+    try {
+      renewUntilEnded();
+      revoke();
+    } finally {
+      lose();
+      revoked.complete(null);
+      session.unregister(resource);
+    }
+  }
+
+  private void renewUntilEnded() {
+    int failures = 0;
+    try {
+      while (isAlive()) {
+        long remaining = remainingNanos();
+        TimeUnit.NANOSECONDS.sleep(
+            failures == 0
+                ? remaining - ttlNanos / 3 * 2
+                : Math.min(Backoff.nanos(failures), remaining));
+        failures = renew() ? 0 : failures + 1;
+      }
+    } catch (InterruptedException e) {
+      lose(); // This does nothing if end() has interrupted the thread.
+    }
+  }
+
+  /** Returns whether the store responded before the deadline. */
+  private boolean renew() throws InterruptedException {
+    long sentNanos = System.nanoTime();
+    try {
+      LeaseService.KeptAlive renewal =
+          session
+              .send(store -> store.lease().keepAlive(Caller.LOCAL, id))
+              .get(remainingNanos(), TimeUnit.NANOSECONDS);
+      if (renewal.ttlSeconds() > 0) {
+        deadlineNanos = sentNanos + ttlNanos;
+      } else {
+        lose();
+      }
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      return false; // The holder is told when the deadline passes.
+    }
+  }
+
+  /** Ignores interrupts, because the one from {@link #end} may arrive late. */
+  private void revoke() {
+    for (int attempt = 0; !tryRevoke() && remainingNanos() > 0 && !session.isClosed(); attempt++) {
+      revoked.complete(null);
+      var _ = Thread.interrupted();
+      LockSupport.parkNanos(Backoff.nanos(attempt));
+    }
+  }
+
+  /** Returns false if another attempt may succeed. */
+  private boolean tryRevoke() {
+    return session
+        .send(store -> store.lease().revoke(Caller.LOCAL, id))
+        .handle((_, failure) ->
+            failure == null || !CairnException.of("revoke a lease", failure, true).isRetryable())
+        .completeOnTimeout(false, remainingNanos(), TimeUnit.NANOSECONDS)
+        .join();
+  }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.RangeResult;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.NoSuchElementException;
+import java.util.SequencedMap;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * The entries of some keys at one revision, in key order.
+ *
+ * <p>Each iteration reads pages as it advances, so a listing may be larger than the heap, and it
+ * need not be closed. An iteration throws {@link CairnException} if the revision is compacted
+ * before it ends.
+ */
+@ThreadSafe
+public final class Listing implements Iterable<Entry> {
+  /** The first page is short, because the size of the values is not yet known. */
+  private static final int FIRST_PAGE_KEYS = 32;
+
+  private static final int PAGE_KEYS_MAX = 4096;
+  private static final long PAGE_BYTES = 1 << 20;
+
+  private final Session session;
+  private final Keys keys;
+  private final RangeResult first;
+  private final long revision;
+
+  /** Reads the first page at {@code revision}, or at the current revision if that is 0. */
+  Listing(Session session, Keys keys, long revision) {
+    this.session = session;
+    this.keys = keys;
+    this.first = session.page(keys, keys.range(), FIRST_PAGE_KEYS, revision);
+    this.revision = revision == 0 ? first.header().revision() : revision;
+  }
+
+  /** The revision of the listing. A watch from the next revision continues it without a gap. */
+  public long revision() {
+    return revision;
+  }
+
+  /** The number of entries. */
+  public long size() {
+    return first.count();
+  }
+
+  @Override
+  public Iterator<Entry> iterator() {
+    return new Pages();
+  }
+
+  /** Streams the entries. */
+  public Stream<Entry> stream() {
+    return StreamSupport.stream(
+        Spliterators.spliterator(iterator(), size(), Spliterator.ORDERED), false);
+  }
+
+  /** Reads all keys and values as text into a new map. */
+  public SequencedMap<String, String> toMap() {
+    return toMap(this);
+  }
+
+  static SequencedMap<String, String> toMap(Iterable<Entry> entries) {
+    SequencedMap<String, String> map = new LinkedHashMap<>();
+    entries.forEach(entry -> map.put(entry.key(), entry.value()));
+    return map;
+  }
+
+  private final class Pages implements Iterator<Entry> {
+    private RangeResult page = first;
+    private int index;
+
+    @Override
+    public boolean hasNext() {
+      return index < page.kvs().size() || page.more();
+    }
+
+    @Override
+    public Entry next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      if (index == page.kvs().size()) {
+        page = session.page(keys, rest(), nextLimit(), revision);
+        index = 0;
+      }
+      return Entry.decode(page.kvs().get(index++));
+    }
+
+    /** The smallest key after the last one is that key followed by a zero byte. */
+    private KeyRange rest() {
+      Bytes last = KeyValueFormat.key(page.kvs().getLast());
+      byte[] next = new byte[last.length() + 1];
+      last.copyTo(next, 0);
+      return new KeyRange(Bytes.of(next), keys.range().end());
+    }
+
+    /** Assumes that the next records are as large as the previous ones, and at most doubles. */
+    private int nextLimit() {
+      int count = page.kvs().size();
+      long bytes = page.kvs().stream().mapToLong(Bytes::length).sum();
+      return Math.clamp(PAGE_BYTES * count / bytes, 1, Math.min(2 * count, PAGE_KEYS_MAX));
+    }
+  }
+}

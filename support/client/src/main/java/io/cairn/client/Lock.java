@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A held lock. It excludes all holders of the same name, including {@code etcdctl lock} and etcd's
+ * client libraries. Waiters are served in order of arrival. The lock is not reentrant, and any
+ * thread may close it.
+ *
+ * <p>A process can pause for longer than the TTL and then continue as if it held the lock. Guard
+ * writes to the store with {@link #isStillHeld}, and writes elsewhere with {@link #fencingToken}.
+ */
+@ThreadSafe
+public final class Lock implements AutoCloseable {
+  private final Lease lease;
+  private final Key key;
+  private final long revision;
+
+  private Lock(Lease lease, Key key, long revision) {
+    this.lease = lease;
+    this.key = key;
+    this.revision = revision;
+  }
+
+  /**
+   * Takes over {@code lease}, and gives it up if the key created at {@code revision} is deleted.
+   */
+  static Lock monitored(Session session, Lease lease, Key key, long revision) {
+    Mirror monitor =
+        new Mirror(
+            session,
+            key,
+            (_, entries) -> {
+              Iterator<Entry> own = entries.iterator();
+              if (!own.hasNext() || own.next().createRevision() != revision) {
+                lease.lose();
+              }
+            });
+    var _ = monitor.ended().whenComplete((_, _) -> lease.lose());
+    var _ = lease.lost().whenComplete((_, _) -> monitor.close());
+    return new Lock(lease, key, revision);
+  }
+
+  /**
+   * A number that is greater for each later holder of the lock. Another system can reject writes
+   * that carry a smaller token than the greatest one that it has seen.
+   */
+  public long fencingToken() {
+    return revision;
+  }
+
+  /** Whether the lock is neither closed nor known to be lost. This does not contact the store. */
+  public boolean isHeld() {
+    return lease.isAlive();
+  }
+
+  /** The condition that this lock is held at the moment when a transaction commits. */
+  public Condition isStillHeld() {
+    return key.createRevision().is(revision);
+  }
+
+  /**
+   * Completes when the lock is lost: its {@link Lease} is lost, or its key is deleted. The future
+   * fails if the lock is closed first.
+   */
+  public CompletableFuture<Void> lost() {
+    return lease.lost();
+  }
+
+  /** Releases the lock by {@linkplain Lease#close closing its lease}. */
+  @Override
+  public void close() {
+    lease.close();
+  }
+
+  /** The operation that replaces the value of the lock's key. */
+  Op put(Bytes value) {
+    return new Op.Put(key, value, lease.id());
+  }
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * A copy of some keys in memory, which follows the store until it is closed.
+ *
+ * <p>The copy always equals the store at some revision, so no part of a transaction is visible
+ * alone. It lags behind the store, without limit while the member is cut off from its cluster; see
+ * {@link #sync}. If changes are compacted before they arrive, the mirror lists the keys again and
+ * reports the differences to its listener.
+ *
+ * <p>A mirror fails if its listener throws. Reads then throw {@link IllegalStateException} instead
+ * of returning stale data.
+ */
+@ThreadSafe
+public final class Mirror implements AutoCloseable {
+  private final Session session;
+  private final Keys keys;
+  private final BiConsumer<List<Change>, Iterable<Entry>> listener;
+
+  /** Guarded by itself. Only the thread that delivers changes writes it, and reads it unlocked. */
+  private final NavigableMap<Bytes, Entry> entries = new TreeMap<>();
+
+  private final Watch watch;
+
+  /** Calls {@code listener} with the first listing and each later batch, and with all entries. */
+  Mirror(Session session, Keys keys, BiConsumer<List<Change>, Iterable<Entry>> listener) {
+    this.session = session;
+    this.keys = keys;
+    this.listener = listener;
+    Watch.Batch initial = differences();
+    apply(initial);
+    this.watch =
+        Watch.start(
+            session,
+            keys,
+            initial.revision() + 1,
+            new Watch.Subscriber() {
+              @Override
+              public void accept(Watch.Batch batch) {
+                apply(batch);
+              }
+
+              @Override
+              public Watch.Batch recover(CairnException compacted) {
+                return differences();
+              }
+            });
+  }
+
+  /** Looks up a key in the copy. */
+  public Optional<Entry> get(String key) {
+    Bytes wanted = Utf8.encode(key);
+    return read(() -> Optional.ofNullable(entries.get(wanted)));
+  }
+
+  /** Returns a snapshot of all entries, in key order. */
+  public List<Entry> entries() {
+    return read(() -> List.copyOf(entries.values()));
+  }
+
+  /** Returns a snapshot of all keys and values as text, in key order. */
+  public SequencedMap<String, String> toMap() {
+    return Listing.toMap(entries());
+  }
+
+  /** Waits until the copy contains all changes that were committed before this call. */
+  public void sync() {
+    watch.sync();
+  }
+
+  /** Completes when the copy stops following the store, and exceptionally if it has failed. */
+  public CompletableFuture<Void> ended() {
+    return watch.ended();
+  }
+
+  /** Stops following the store. The last state remains readable. */
+  @Override
+  public void close() {
+    watch.close();
+  }
+
+  Watch watch() {
+    return watch;
+  }
+
+  private <T> T read(Supplier<T> reader) {
+    Throwable failure = watch.failure();
+    if (failure != null) {
+      throw new IllegalStateException("the mirror of " + keys + " has failed", failure);
+    }
+    synchronized (entries) {
+      return reader.get();
+    }
+  }
+
+  private void apply(Watch.Batch batch) {
+    synchronized (entries) {
+      for (Change change : batch.changes()) {
+        change
+            .entry()
+            .ifPresentOrElse(
+                entry -> entries.put(entry.rawKey(), entry), () -> entries.remove(change.rawKey()));
+      }
+    }
+    listener.accept(batch.changes(), entries.values());
+  }
+
+  /** Returns the changes that turn the copy into the current state of the store. */
+  private Watch.Batch differences() {
+    while (true) {
+      try {
+        return differences(new Listing(session, keys, 0));
+      } catch (CairnException e) {
+        if (!(e.reason() instanceof Reason.Compacted)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Watch.Batch differences(Listing current) {
+    NavigableMap<Bytes, Entry> missing = new TreeMap<>(entries);
+    List<Change> changes = new ArrayList<>();
+    for (Entry entry : current) {
+      Entry known = missing.remove(entry.rawKey());
+      if (known == null || known.modRevision() != entry.modRevision()) {
+        changes.add(Change.put(entry, known));
+      }
+    }
+    missing.forEach((key, known) -> changes.add(Change.deletion(key, current.revision(), known)));
+    return new Watch.Batch(changes, current.revision());
+  }
+}

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.coordination.Elections;
+import io.cairn.spi.coordination.Locks;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.StoreService;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The requests and open resources of one client. */
+@ThreadSafe
+final class Session {
+  /** Runs each task on a new virtual thread. */
+  static final Executor THREADS = task -> Thread.ofVirtual().name("cairn-client").start(task);
+
+  /** A leader change fails the reads in flight, and the next attempt waits for the new leader. */
+  private static final int READ_ATTEMPTS = 3;
+
+  private final StoreService store;
+  private final Locks locks;
+  private final Elections elections;
+  private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
+
+  // Each thread adds its resource before it reads this, and close() sets this before it reads the
+  // resources. So at least one of the two sees the other.
+  private volatile boolean closed;
+
+  /** Something that ends when the client is closed. */
+  interface Resource {
+    /** Begins to end the resource. The future completes when it has ended. */
+    CompletableFuture<?> abort();
+  }
+
+  Session(StoreService store) {
+    this.store = store;
+    this.locks = new Locks(store);
+    this.elections = new Elections(store);
+  }
+
+  StoreService store() {
+    return store;
+  }
+
+  Locks locks() {
+    return locks;
+  }
+
+  Elections elections() {
+    return elections;
+  }
+
+  Optional<Entry> get(Key key) {
+    return read(key, RangeRequest.of(key.range())).kvs().stream().findFirst().map(Entry::decode);
+  }
+
+  RangeResult count(Keys keys) {
+    return read(keys, request(keys.range(), 0, 0, true));
+  }
+
+  /** Reads up to {@code limit} keys of {@code rest}, which is a part of {@code keys}. */
+  RangeResult page(Keys keys, KeyRange rest, int limit, long revision) {
+    return read(keys, request(rest, limit, revision, false));
+  }
+
+  private static RangeRequest request(KeyRange range, int limit, long revision, boolean count) {
+    return new RangeRequest(
+        range,
+        limit,
+        revision,
+        RangeRequest.SortOrder.NONE,
+        RangeRequest.SortTarget.KEY,
+        false,
+        false,
+        count,
+        0,
+        0,
+        0,
+        0);
+  }
+
+  private RangeResult read(Keys keys, RangeRequest request) {
+    return read(() -> "read " + keys, _ -> store.kv().range(Caller.LOCAL, request));
+  }
+
+  /**
+   * Sends a request that changes nothing, and waits for its result.
+   *
+   * @param action completes the words "cannot ..." in the message of a failure
+   */
+  <R> R read(Supplier<String> action, Function<StoreService, CompletionStage<R>> request) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return await(action, false, request);
+      } catch (CairnException e) {
+        if (!(e.reason() instanceof Reason.LeaderChanged) || attempt == READ_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Sends a write once, and waits for its result. */
+  <R> R write(Supplier<String> action, Function<StoreService, CompletionStage<R>> request) {
+    return await(action, true, request);
+  }
+
+  private <R> R await(
+      Supplier<String> action,
+      boolean isWrite,
+      Function<StoreService, CompletionStage<R>> request) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw CairnException.interrupted(action.get(), false);
+    }
+    CompletableFuture<R> result = new CompletableFuture<>();
+    Resource pending =
+        () -> {
+          result.completeExceptionally(new StoreException(new Reason.Stopped()));
+          return result;
+        };
+    register(pending, action);
+    try {
+      var _ =
+          send(request)
+              .whenComplete((response, failure) -> {
+                if (failure == null) {
+                  result.complete(response);
+                } else {
+                  result.completeExceptionally(failure);
+                }
+              });
+      return result.get();
+    } catch (ExecutionException e) {
+      throw closed
+          ? CairnException.closed(action.get(), isWrite)
+          : CairnException.of(action.get(), e, isWrite);
+    } catch (InterruptedException e) {
+      throw CairnException.interrupted(action.get(), isWrite);
+    } finally {
+      unregister(pending);
+    }
+  }
+
+  /** Sends a request without waiting, even if the client is closed. */
+  <R> CompletableFuture<R> send(Function<StoreService, CompletionStage<R>> request) {
+    try {
+      return request.apply(store).toCompletableFuture();
+    } catch (StoreException refusal) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+  }
+
+  /** Ends {@code resource} with the client; throws if the client is already closed. */
+  void register(Resource resource, Supplier<String> action) {
+    resources.add(resource);
+    if (closed) {
+      resources.remove(resource);
+      throw CairnException.closed(action.get(), false);
+    }
+  }
+
+  void unregister(Resource resource) {
+    resources.remove(resource);
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Ends all resources concurrently. Each has reported its own failure, if it had one. */
+  void close() {
+    closed = true;
+    var endings = resources.stream().map(Resource::abort).toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(endings).handle((_, _) -> true).join();
+  }
+}

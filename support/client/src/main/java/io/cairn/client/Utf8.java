@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.store.Bytes;
+
+/** Encodes strings without loss. */
+final class Utf8 {
+  private Utf8() {}
+
+  /**
+   * Rejects an unpaired surrogate, which the JDK would encode as '?' and so merge distinct keys.
+   */
+  static Bytes encode(String text) {
+    for (int i = 0; i < text.length(); ) {
+      int codePoint = text.codePointAt(i);
+      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+        throw new IllegalArgumentException(
+            "the string has an unpaired surrogate at index " + i + ", which UTF-8 cannot encode");
+      }
+      i += Character.charCount(codePoint);
+    }
+    return Bytes.utf8(text);
+  }
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Reason;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the changes of some keys to a listener, once and in order.
+ *
+ * <p>The listener runs on the watch's virtual thread and may block; changes wait for it in the
+ * store. The watch resumes by itself after an interruption. It fails if the listener throws, or if
+ * changes are compacted before they have been delivered. The failure is passed to {@link #ended}
+ * and to the uncaught exception handler, which prints it by default.
+ */
+@ThreadSafe
+public final class Watch implements AutoCloseable {
+  /** The watch whose listener runs on the current thread. */
+  private static final ScopedValue<Watch> CURRENT = ScopedValue.newInstance();
+
+  /** The store drops a progress request while the watch catches up, so requests are repeated. */
+  private static final long PROGRESS_RETRY_MILLIS = 20;
+
+  private final Session session;
+  private final Keys keys;
+  private final Subscriber subscriber;
+  private final ChangeFeed feed;
+  private final Session.Resource resource = this::abort;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** The revision up to which all changes have been delivered. Guarded by {@link #feed}. */
+  private long delivered;
+
+  /** The changes of whole revisions, which are complete up to {@code revision}. */
+  record Batch(List<Change> changes, long revision) {}
+
+  /** The receiver of a watch's batches. */
+  interface Subscriber {
+    void accept(Batch batch);
+
+    /** Returns a batch that replaces the compacted changes, or throws to end the watch. */
+    default Batch recover(CairnException compacted) {
+      throw compacted;
+    }
+
+    static Subscriber of(Consumer<Change> listener) {
+      return batch -> forEach(batch.changes(), listener);
+    }
+  }
+
+  private Watch(Session session, Keys keys, long revision, Subscriber subscriber) {
+    this.session = session;
+    this.keys = keys;
+    this.subscriber = subscriber;
+    this.feed = new ChangeFeed(session.store(), keys, revision);
+  }
+
+  /** Returns when the watch is established at {@code revision}, or at the next one if that is 0. */
+  static Watch start(Session session, Keys keys, long revision, Subscriber subscriber) {
+    Watch watch = new Watch(session, keys, revision, subscriber);
+    session.register(watch.resource, () -> "watch " + keys);
+    try {
+      watch.advance(watch.feed.open());
+    } catch (RuntimeException e) {
+      watch.release();
+      watch.ended.completeExceptionally(e);
+      throw e;
+    }
+    Thread.ofVirtual()
+        .name("cairn-client-watch")
+        .start(() -> ScopedValue.where(CURRENT, watch).run(watch::run));
+    return watch;
+  }
+
+  /** Passes {@code changes} to {@code listener} until the current thread's watch is closed. */
+  static void forEach(List<Change> changes, Consumer<Change> listener) {
+    for (Change change : changes) {
+      if (CURRENT.isBound() && CURRENT.get().feed.isCancelled()) {
+        return;
+      }
+      listener.accept(change);
+    }
+  }
+
+  /**
+   * Waits until the listener has received all changes that were committed before this call.
+   *
+   * @throws IllegalStateException if the watch has ended, or if its own listener calls this
+   */
+  public void sync() {
+    if (CURRENT.isBound() && CURRENT.get() == this) {
+      throw new IllegalStateException("a listener cannot wait for its own watch");
+    }
+    long wanted = session.count(new Key(KeyRange.ZERO)).header().revision();
+    synchronized (feed) {
+      while (delivered < wanted) {
+        if (ended.isDone()) {
+          throw new IllegalStateException("the watch of " + keys + " has ended", failure());
+        }
+        feed.requestProgress();
+        try {
+          feed.wait(PROGRESS_RETRY_MILLIS);
+        } catch (InterruptedException e) {
+          throw CairnException.interrupted("wait for the watch of " + keys, false);
+        }
+      }
+    }
+  }
+
+  /** Completes after the last call of the listener, and exceptionally if the watch has failed. */
+  public CompletableFuture<Void> ended() {
+    return ended.copy();
+  }
+
+  /** Ends the watch. This waits for the listener to return, unless a listener is the caller. */
+  @Override
+  public void close() {
+    abort().handle((_, _) -> true).join();
+  }
+
+  @Nullable Throwable failure() {
+    return ended.isCompletedExceptionally() ? ended.exceptionNow() : null;
+  }
+
+  /** Listeners do not wait, because two that close each other's watch would deadlock. */
+  private CompletableFuture<?> abort() {
+    feed.cancel();
+    return CURRENT.isBound() ? CompletableFuture.completedFuture(null) : ended;
+  }
+
+  private void run() {
+    try {
+      deliver();
+      ended.complete(null);
+    } catch (RuntimeException | Error e) {
+      ended.completeExceptionally(e);
+      throw e;
+    }
+  }
+
+  private void deliver() {
+    try {
+      for (Batch batch = next(); batch != null; batch = next()) {
+        subscriber.accept(batch);
+        if (!feed.isCancelled()) {
+          advance(batch.revision());
+        }
+      }
+    } catch (CairnException e) {
+      // Closing the client fails the requests of a listener, which is not a failure of the watch.
+      if (!session.isClosed()) {
+        throw e;
+      }
+    } finally {
+      release();
+    }
+  }
+
+  /** Waits for the next batch, and resumes after temporary failures. Returns null once closed. */
+  private @Nullable Batch next() {
+    for (int attempt = 0; !feed.isCancelled(); attempt++) {
+      try {
+        return nextOrRecover();
+      } catch (CairnException e) {
+        if (!e.isRetryable()) {
+          throw e;
+        }
+        feed.pause(Backoff.nanos(attempt));
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Batch nextOrRecover() {
+    try {
+      return feed.next();
+    } catch (CairnException e) {
+      if (!(e.reason() instanceof Reason.Compacted)) {
+        throw e;
+      }
+      Batch replacement = subscriber.recover(e);
+      feed.skipTo(replacement.revision() + 1);
+      return replacement;
+    }
+  }
+
+  private void advance(long revision) {
+    synchronized (feed) {
+      delivered = Math.max(delivered, revision);
+      feed.notifyAll();
+    }
+  }
+
+  private void release() {
+    feed.disconnect();
+    session.unregister(resource);
+  }
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The Java API for applications that run a store in their own JVM.
+ *
+ * <p>Start reading at {@link io.cairn.client.CairnClient}. This package uses only the SPI's {@link
+ * io.cairn.spi.store.StoreService}, so it works with every distribution and with test stores.
+ * Application code never runs on a thread of the store, and may therefore block.
+ */
+@NullMarked
+package io.cairn.client;
+
+import org.jspecify.annotations.NullMarked;

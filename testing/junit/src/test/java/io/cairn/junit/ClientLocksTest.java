@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.junit;
+
+import static io.cairn.client.Keys.prefix;
+import static io.cairn.client.Op.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.Election;
+import io.cairn.client.Leadership;
+import io.cairn.client.Lease;
+import io.cairn.client.Lock;
+import io.cairn.client.Transaction;
+import io.cairn.client.Watch;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/** Leases, locks and elections of the Java API. */
+@CairnStore
+final class ClientLocksTest {
+  /** No test runs this long, so only {@link TestStore#advance} ends such a lease. */
+  private static final Duration TTL = Duration.ofHours(1);
+
+  @Test
+  void closingALeaseDeletesItsKeys(CairnClient cairn) {
+    Lease lease = cairn.lease(TTL);
+    cairn.put("k", "v", lease);
+
+    lease.close();
+
+    assertThat(cairn.get("k")).isEmpty();
+    assertThatThrownBy(lease.lost()::join).hasRootCauseInstanceOf(CancellationException.class);
+  }
+
+  @Test
+  void keyWithATtlExpires(TestStore store, CairnClient cairn) {
+    cairn.put("k", "v", Duration.ofMillis(9500));
+
+    store.advance(Duration.ofSeconds(9));
+    assertThat(cairn.get("k")).isPresent();
+    store.advance(Duration.ofSeconds(1));
+
+    assertThat(cairn.get("k")).isEmpty();
+  }
+
+  @Test
+  void leaseIsRenewedUntilTheStoreNoLongerHasIt(TestStore store, CairnClient cairn) {
+    Lease lease = outlivingItsTtl(store, cairn);
+
+    store.advance(TTL);
+
+    lease.lost().join();
+    assertThat(lease.isAlive()).isFalse();
+  }
+
+  @Test
+  void holderGivesUpItsLeaseWhenItIsCutOff(@CairnStore(members = 3) TestStore store) {
+    Lease lease = store.newClient(1).lease(Duration.ofSeconds(2));
+
+    store.partition(1);
+
+    lease.lost().join();
+    assertThat(lease.isAlive()).isFalse();
+  }
+
+  @Test
+  void waitersAreServedInOrderWithGrowingTokens(CairnClient cairn) {
+    Lock first = cairn.lock("l", TTL);
+    CompletableFuture<Lock> second = queue(cairn, 2);
+    CompletableFuture<Lock> third = queue(cairn, 3);
+
+    assertThat(cairn.tryLock("l", Duration.ZERO, TTL)).isEmpty();
+    assertThat(cairn.tryLock("l", Duration.ofMillis(20), TTL)).isEmpty();
+    first.close();
+    assertThat(second.join().fencingToken()).isGreaterThan(first.fencingToken());
+    assertThat(third).isNotDone();
+    second.join().close();
+    third.join().close();
+
+    assertThat(cairn.count(prefix("l/"))).isZero();
+    assertThat(cairn.tryLock("l", Duration.ZERO, TTL)).isPresent();
+  }
+
+  @Test
+  void holderLearnsThatItsLeaseExpiredAndIsFenced(TestStore store, CairnClient cairn) {
+    Lock lock = cairn.lock("l", TTL);
+    Transaction write = cairn.when(lock.isStillHeld()).then(put("k", "v"));
+    assertThat(write.commit().succeeded()).isTrue();
+
+    store.advance(TTL);
+
+    assertThat(write.commit().succeeded()).isFalse();
+    lock.lost().join();
+    assertThat(lock.isHeld()).isFalse();
+  }
+
+  @Test
+  void holderLearnsThatItsKeyWasDeletedOrItsClientClosed(CairnClient cairn) {
+    Lock deleted = cairn.lock("l", TTL);
+    Lock abandoned = cairn.lock("m", TTL);
+
+    cairn.delete(prefix("l/"));
+    deleted.lost().join();
+    assertThat(abandoned.isHeld()).isTrue();
+    cairn.close();
+
+    abandoned.lost().join();
+  }
+
+  @Test
+  void cancelledWaiterLeavesTheQueue(CairnClient cairn) {
+    Lock held = cairn.lock("l", TTL);
+    CompletableFuture<Lock> waiter = queue(cairn, 2);
+
+    waiter.cancel(true);
+
+    Await.until(() -> cairn.count(prefix("l/")) == 1);
+    assertThat(held.isHeld()).isTrue();
+  }
+
+  @Test
+  void closingTheClientEndsAWait(CairnClient cairn, CairnClient holder) {
+    var _ = holder.lock("l", TTL);
+    CompletableFuture<Lock> waiter = queue(cairn, 2);
+
+    cairn.close();
+
+    assertThatThrownBy(waiter::join).hasMessageContaining("the client is closed");
+    assertThat(holder.count(prefix("l/"))).isOne();
+  }
+
+  @Test
+  void lockAndWaiterSurviveTheLossOfTheLeader(@CairnStore(members = 3) TestStore store) {
+    CairnClient cairn = store.newClient();
+    Lock held = cairn.lock("l", TTL);
+    CompletableFuture<Lock> waiter = queue(cairn, 2);
+
+    store.loseLeader();
+
+    assertThat(held.isHeld()).isTrue();
+    assertThat(waiter).isNotDone();
+    held.close();
+    assertThat(waiter.join().isHeld()).isTrue();
+  }
+
+  @Test
+  void observerFollowsLeadersAndTheirValues(CairnClient cairn) {
+    Election election = cairn.election("e");
+    List<String> seen = new CopyOnWriteArrayList<>();
+    Watch observer = election.observe(leader -> seen.add(leader.orElse("none")));
+
+    Leadership ann = election.campaign("ann", TTL);
+    observer.sync();
+    var bob = cairn.async().call(_ -> election.campaign("bob", TTL));
+    assertThat(ann.proclaim("ann again")).isTrue();
+    observer.sync();
+    Await.until(() -> cairn.count(prefix("e/")) == 2);
+    ann.close();
+    assertThat(ann.proclaim("too late")).isFalse();
+    assertThat(election.leader()).hasValue("bob");
+    observer.sync();
+    bob.join().close();
+    observer.sync();
+
+    assertThat(seen).containsExactly("none", "ann", "ann again", "bob", "none");
+  }
+
+  /**
+   * Tries again if the lease is lost, which is correct on a machine that stalls for a whole TTL.
+   */
+  private static Lease outlivingItsTtl(TestStore store, CairnClient cairn) {
+    while (true) {
+      Lease lease = cairn.lease(Duration.ofSeconds(2));
+      String fourRenewals = ".*renew lease %x .*\\(([4-9]|\\d\\d+) times\\)".formatted(lease.id());
+      Await.until(() ->
+          !lease.isAlive() || store.seen().stream().anyMatch(line -> line.matches(fourRenewals)));
+      if (lease.isAlive()) {
+        return lease;
+      }
+    }
+  }
+
+  /** Returns when a new waiter is at {@code position} of the queue, which includes the holder. */
+  private static CompletableFuture<Lock> queue(CairnClient cairn, int position) {
+    CompletableFuture<Lock> waiter = cairn.async().call(client -> client.lock("l", TTL));
+    Await.until(() -> cairn.count(prefix("l/")) == position);
+    return waiter;
+  }
+}
