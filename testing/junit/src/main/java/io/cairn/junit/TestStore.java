@@ -111,7 +111,8 @@ public final class TestStore implements AutoCloseable {
 
   static TestStore start(int members, boolean leasesFollowTime) {
     if (members != 1 && members != 3 && members != 5) {
-      throw new IllegalArgumentException("a test store has 1, 3 or 5 members, not " + members);
+      throw new IllegalArgumentException(
+          "wanted a store of 1, 3 or 5 members, not '" + members + "'");
     }
     TestStore store = new TestStore(members, leasesFollowTime);
     try {
