@@ -25,6 +25,7 @@ module io.cairn.spi {
   exports io.cairn.spi.tls;
   exports io.cairn.spi.tracing;
   exports io.cairn.spi.transport;
+  exports io.cairn.spi.transport.sockets;
 
   uses io.cairn.spi.plugin.Plugin;
   uses io.cairn.spi.storage.StorageBackend;

@@ -40,6 +40,7 @@ final class CodeRules {
     "..io.cairn.simulator.engines..",
     "..io.cairn.simulator.suite..",
     "..io.cairn.spi.storage.files..",
+    "..io.cairn.spi.transport.sockets..",
     "..io.cairn.tls..",
     "..io.cairn.training..",
     // A suite of tests, though published: it makes folders for engines and threads to disturb them.
