@@ -21,7 +21,10 @@
     <module>console</module>
     <module>custom-distribution</module>
     <module>embedded</module>
+    <module>htpasswd-login</module>
+    <module>minimal-distribution</module>
     <module>presence</module>
+    <module>redis-transport</module>
     <module>toy-backend</module>
   </modules>
 

@@ -4,6 +4,7 @@ package io.cairn.conformancetests.runner;
 import io.cairn.conformancetests.StorageKit;
 import io.cairn.conformancetests.auth.AccessKit;
 import io.cairn.conformancetests.consensus.ConsensusKit;
+import io.cairn.conformancetests.login.LoginKit;
 import io.cairn.conformancetests.protocol.ProtocolKit;
 import io.cairn.conformancetests.report.KitCommand;
 import io.cairn.conformancetests.tls.TlsKit;
@@ -20,6 +21,7 @@ public final class Main {
           new TransportKit(),
           new TlsKit(),
           new AccessKit(),
+          new LoginKit(),
           new ProtocolKit());
 
   private Main() {}

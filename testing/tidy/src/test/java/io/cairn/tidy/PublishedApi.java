@@ -30,6 +30,8 @@ final class PublishedApi {
   /** Single classes, with their nested classes. */
   private static final List<String> CLASSES =
       List.of(
+          "io.cairn.apigrpc.GrpcServices",
+          "io.cairn.authrbac.RbacPlugin",
           "io.cairn.backendlmdb.LmdbBackend",
           "io.cairn.backendmemory.MemoryBackend",
           "io.cairn.backendrocksdb.RocksDbBackend",
@@ -42,6 +44,7 @@ final class PublishedApi {
           "io.cairn.distribution.Server",
           "io.cairn.distribution.StartException",
           "io.cairn.distribution.config.ConfigException",
+          "io.cairn.distribution.plugins.DropIns",
           "io.cairn.simulator.parts.Parts");
 
   /**
@@ -50,6 +53,7 @@ final class PublishedApi {
    */
   private static final List<String> NAMES =
       List.of(
+          "io.cairn.apigrpc.GrpcJavaTransportModule",
           "io.cairn.apigrpc.GrpcTransportModule",
           "io.cairn.apihttp.HttpApiModule",
           "io.cairn.authrbac.RbacModule",
