@@ -34,6 +34,7 @@
     <module>support/client</module>
     <module>support/environment</module>
     <module>kernel</module>
+    <module>consensus-postgres</module>
     <module>consensus-raft</module>
     <module>simulator</module>
     <module>support/grpc-tls</module>
@@ -96,6 +97,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.86</bouncycastle.version>
+    <checker-qual.version>4.3.1</checker-qual.version>
     <dagger.version>2.60.1</dagger.version>
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -116,6 +118,7 @@
     <opentelemetry.version>1.65.0</opentelemetry.version>
     <pcollections.version>4.0.1</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -241,6 +244,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-conformance-tests</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-consensus-postgres</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>
@@ -389,6 +397,23 @@
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>${pcollections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.checkerframework</groupId>
+        <artifactId>checker-qual</artifactId>
+        <version>${checker-qual.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+        <exclusions>
+          <!-- These annotations are not needed at run time. -->
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

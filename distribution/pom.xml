@@ -51,6 +51,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-consensus-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-consensus-raft</artifactId>
     </dependency>
     <dependency>

@@ -10,6 +10,7 @@ import io.cairn.backendlmdb.LmdbBackendModule;
 import io.cairn.backendmemory.MemoryBackendModule;
 import io.cairn.backendrocksdb.RocksDbBackendModule;
 import io.cairn.backendsqlite.SqliteBackendModule;
+import io.cairn.consensuspostgres.PostgresConsensusModule;
 import io.cairn.consensusraft.runtime.RaftConsensusModule;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.DropInModule;
@@ -29,6 +30,7 @@ public final class StandardDistribution implements Distribution {
         HttpApiModule.class,
         LmdbBackendModule.class,
         MemoryBackendModule.class,
+        PostgresConsensusModule.class,
         RaftConsensusModule.class,
         RbacModule.class,
         RocksDbBackendModule.class,

@@ -43,7 +43,14 @@ final class ModuleRules {
           "training");
 
   private static final Set<String> PLUGINS =
-      Set.of("apigrpc", "apihttp", "authrbac", "consensusraft", "networkgrpc", "tls");
+      Set.of(
+          "apigrpc",
+          "apihttp",
+          "authrbac",
+          "consensuspostgres",
+          "consensusraft",
+          "networkgrpc",
+          "tls");
 
   static final ArchRule SPI_IS_SELF_CONTAINED =
       classes()

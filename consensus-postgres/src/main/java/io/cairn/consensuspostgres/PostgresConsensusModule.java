@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres;
+
+import dagger.Module;
+import dagger.Provides;
+import dagger.multibindings.IntoSet;
+import io.cairn.spi.plugin.Plugin;
+
+/** Adds consensus by PostgreSQL to a distribution. */
+@Module
+public interface PostgresConsensusModule {
+  /** Lists the plugin. */
+  @Provides
+  @IntoSet
+  static Plugin plugin() {
+    return new PostgresPlugin();
+  }
+}

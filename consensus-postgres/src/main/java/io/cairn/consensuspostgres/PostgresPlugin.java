@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres;
+
+import io.cairn.consensuspostgres.engine.JournalConsensus;
+import io.cairn.consensuspostgres.engine.JournalOpening;
+import io.cairn.consensuspostgres.jdbc.Database;
+import io.cairn.consensuspostgres.jdbc.DatabaseUrl;
+import io.cairn.consensuspostgres.jdbc.PostgresJournal;
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.SharedLogPlugin;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Settings;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Consensus by PostgreSQL, with the log in a schema that all members share. */
+public final class PostgresPlugin implements SharedLogPlugin {
+  private static final String NAME = "postgres";
+  private static final String URL = "postgres-url";
+  private static final String SCHEMA = "postgres-schema";
+  private static final String PASSWORD_FILE = "postgres-password-file";
+  private static final String ASYNC = "postgres-allow-async-standbys";
+
+  @Override
+  public PluginDescriptor descriptor() {
+    return PluginDescriptor.of(
+        NAME,
+        PluginDescriptor.Kind.CONSENSUS,
+        PluginDescriptor.SPI_VERSION,
+        "PostgreSQL keeps the log, and any one member can serve");
+  }
+
+  @Override
+  public List<Option> options() {
+    return List.of(
+        Option.text(
+                URL, "The database of the log, as postgresql://user@host:port,host:port/database.")
+            .asSecret(),
+        Option.of(SCHEMA, Option.Type.TEXT, "cairn", "The schema of this store in the database."),
+        Option.text(
+            PASSWORD_FILE, "A file with the database password; otherwise PGPASSWORD applies."),
+        Option.flag(
+            ASYNC, "Accept asynchronous standbys, whose promotion can lose acknowledged writes."));
+  }
+
+  @Override
+  public void check(Settings settings) {
+    if (settings.text("consensus").equals(NAME)) {
+      var _ = database(settings);
+    } else if (!settings.text(URL).isEmpty()) {
+      // Otherwise the member would keep its data where the operator does not expect it.
+      throw new IllegalArgumentException("--postgres-url needs --consensus postgres");
+    }
+  }
+
+  @Override
+  public long openCluster(PluginContext context, CompletableFuture<?> stopRequested) {
+    Rng rng = context.get(Rng.class);
+    try (Journal journal = journal(context)) {
+      CompletableFuture<Long> cluster =
+          new JournalOpening(journal, context.scheduler(), context.log(), rng).open(stopRequested);
+      var _ = CompletableFuture.anyOf(cluster, stopRequested).join();
+      if (!cluster.isDone()) {
+        throw new ConsensusException(ConsensusException.Kind.STOPPED, "a stop was requested");
+      }
+      return cluster.join();
+    }
+  }
+
+  @Override
+  public Consensus create(PluginContext context, ConsensusOptions options) {
+    return new JournalConsensus(
+        options,
+        JournalConsensus.SEGMENT_BYTES_MIN,
+        journal(context),
+        new JournalConsensus.Environment(
+            context.get(Disk.class),
+            context.scheduler(),
+            context.time(),
+            context.get(Rng.class),
+            context.log(),
+            context.get(ProcessExit.class),
+            context.get(PeerNetwork.class)));
+  }
+
+  private static Journal journal(PluginContext context) {
+    return new PostgresJournal(
+        database(context.settings()), context.scheduler(), context.time(), context.log());
+  }
+
+  private static Database database(Settings settings) {
+    if (settings.text(URL).isEmpty()) {
+      throw new IllegalArgumentException(
+          "--consensus postgres needs --postgres-url, such as"
+              + " postgresql://cairn@db.example.com/cairn");
+    }
+    String option = URL;
+    try {
+      DatabaseUrl url = DatabaseUrl.parse(settings.text(URL));
+      option = SCHEMA;
+      return new Database(
+          url,
+          settings.text(SCHEMA),
+          settings.path(PASSWORD_FILE),
+          Optional.ofNullable(System.getenv("PGPASSWORD")),
+          settings.isTrue(ASYNC));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("invalid --" + option + ": " + e.getMessage(), e);
+    }
+  }
+}

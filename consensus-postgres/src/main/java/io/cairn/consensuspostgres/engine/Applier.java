@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.spi.consensus.AppliedPoint;
+import io.cairn.spi.consensus.CommittedEntry;
+import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.consensus.SnapshotSink;
+import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.environment.ThreadSafe;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Queues committed entries for the apply lane, and makes all calls of that lane (C9). */
+@ThreadSafe
+final class Applier {
+  private static final long QUEUED_BYTES_MAX = 4 << 20;
+
+  /** The approximate memory of a queued entry in addition to its payload. */
+  private static final int ENTRY_BYTES = 96;
+
+  private final StateMachine machine;
+  private final Lane lane;
+  private final Runnable wake;
+  private final long queuedBytesMax = Scale.bytes(QUEUED_BYTES_MAX);
+
+  // The journal lane adds and the apply lane subtracts.
+  private final AtomicLong queuedBytes = new AtomicLong();
+
+  // Written by the apply lane; any thread reads one immutable value.
+  private volatile AppliedPoint point;
+
+  /** Calls {@code wake} when the queue has room again, or the term or the members have changed. */
+  Applier(StateMachine machine, Lane lane, Runnable wake) {
+    this.machine = machine;
+    this.lane = lane;
+    this.wake = wake;
+    this.point = machine.appliedPoint();
+  }
+
+  AppliedPoint point() {
+    return point;
+  }
+
+  boolean hasRoom() {
+    return queuedBytes.get() < queuedBytesMax;
+  }
+
+  /** Queues entries. {@code changes} has the changes among them by index. */
+  void submit(List<CommittedEntry> entries, Map<Long, ConfigurationChange> changes) {
+    long sum = 0;
+    for (CommittedEntry entry : entries) {
+      sum += ENTRY_BYTES + entry.payload().length();
+    }
+    long bytes = sum;
+    queuedBytes.addAndGet(bytes);
+    lane.execute(() -> {
+      long term = point.term();
+      apply(entries, changes);
+      boolean wasFull = queuedBytes.getAndAdd(-bytes) >= queuedBytesMax;
+      if (wasFull || !changes.isEmpty() || point.term() != term) {
+        wake.run();
+      }
+    });
+  }
+
+  void announce(Leadership leadership) {
+    lane.execute(() -> machine.leadership(leadership));
+  }
+
+  /** Installs a complete snapshot (C15), and then runs {@code done} on the apply lane. */
+  void install(SnapshotSink sink, AppliedPoint at, Runnable done) {
+    lane.execute(() -> {
+      sink.install();
+      point = at;
+      done.run();
+    });
+  }
+
+  /** Runs {@code task} on the apply lane after everything that is queued. */
+  void afterQueued(Runnable task) {
+    lane.execute(task);
+  }
+
+  private void apply(List<CommittedEntry> entries, Map<Long, ConfigurationChange> changes) {
+    int from = 0;
+    for (Map.Entry<Long, ConfigurationChange> change : changes.entrySet()) {
+      int at = (int) (change.getKey() - entries.getFirst().index());
+      applyCommands(entries.subList(from, at));
+      CommittedEntry entry = entries.get(at);
+      Configuration members = point.configuration();
+      if (machine.applyChange(entry, change.getValue())) {
+        members = changed(members, change.getValue());
+      }
+      point = new AppliedPoint(entry.index(), entry.term(), members);
+      from = at + 1;
+    }
+    applyCommands(entries.subList(from, entries.size()));
+  }
+
+  private void applyCommands(List<CommittedEntry> entries) {
+    if (!entries.isEmpty()) {
+      machine.apply(entries);
+      CommittedEntry last = entries.getLast();
+      point = new AppliedPoint(last.index(), last.term(), point.configuration());
+    }
+  }
+
+  private static Configuration changed(Configuration before, ConfigurationChange change) {
+    Set<Long> voters = new TreeSet<>(before.voters());
+    Set<Long> learners = new TreeSet<>(before.learners());
+    switch (change.kind()) {
+      case ADD_VOTER, PROMOTE -> {
+        learners.remove(change.member());
+        voters.add(change.member());
+      }
+      case ADD_LEARNER -> learners.add(change.member());
+      case REMOVE -> {
+        voters.remove(change.member());
+        learners.remove(change.member());
+      }
+      case UPDATE -> {}
+    }
+    return new Configuration(List.copyOf(voters), List.copyOf(learners));
+  }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.consensuspostgres.journal.Request;
+import io.cairn.spi.consensus.AppliedPoint;
+import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusException.Kind;
+import io.cairn.spi.consensus.ConsensusStatus;
+import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides who leads. A term begins with a compare-and-set in the journal, which also appends an
+ * empty entry, so each term has one leader. Timeouts only decide when a member tries.
+ */
+@OnLane("journal")
+final class Election {
+  /** A transfer that began in {@code term}. */
+  private record Transfer(long to, long term, long deadlineNanos, CompletableFuture<Void> done) {}
+
+  private final long self;
+  private final Attendance attendance;
+  private final long electionNanos;
+
+  /** The silence of the leader after which this member campaigns; it differs between members. */
+  private final long timeoutNanos;
+
+  /**
+   * This process does not lead in this term or an earlier one. A former process, or this one before
+   * it lost the journal, may have decided in those terms that leases have expired.
+   */
+  private long spentTerm = -1;
+
+  private @Nullable Transfer transfer;
+
+  /** The head when the journal first showed the target of the transfer as leader; else 0. */
+  private long transferIndex;
+
+  Election(long self, Attendance attendance, long electionNanos, Rng rng) {
+    this.self = self;
+    this.attendance = attendance;
+    this.electionNanos = electionNanos;
+    this.timeoutNanos = electionNanos + electionNanos / 100 * rng.below(50);
+  }
+
+  /** The leadership that a confirmed head shows. */
+  Leadership observe(Head head, Configuration configuration) {
+    if (spentTerm < 0) {
+      spentTerm = head.term();
+    }
+    if (head.leader() != self) {
+      return new Leadership(head.term(), head.leader(), false);
+    }
+    boolean leads = head.term() > spentTerm && configuration.isVoter(self);
+    return new Leadership(head.term(), leads ? self : 0, leads);
+  }
+
+  /** The leadership of a member that has lost the journal. */
+  Leadership resign(long term) {
+    spentTerm = spentTerm < 0 ? spentTerm : term;
+    return new Leadership(term, 0, false);
+  }
+
+  /** The append that begins the next term, if this member should try that. */
+  Request.@Nullable Append campaign(Head head, AppliedPoint applied) {
+    Transfer wanted = transfer;
+    if (wanted != null && wanted.term == head.term()) {
+      return nextTerm(head, wanted.to);
+    }
+    // A member that has applied an entry of the term knows that its leader was a voter.
+    Configuration members = applied.configuration();
+    if (applied.term() < head.term() || !members.isVoter(self)) {
+      return null;
+    }
+    boolean vacant =
+        head.leader() == self
+            ? head.term() <= spentTerm
+            : !members.isVoter(head.leader())
+                || attendance.silentNanos(head.leader()) > timeoutNanos;
+    return vacant ? nextTerm(head, self) : null;
+  }
+
+  private static Request.Append nextTerm(Head head, long leader) {
+    return new Request.Append(
+        1, BatchFormat.encode(List.of(Entry.EMPTY)), false, head.term(), leader);
+  }
+
+  /** Begins a transfer of leadership. */
+  void transfer(long to, ConsensusStatus status, long nowNanos, CompletableFuture<Void> done) {
+    if (!status.leadership().self() || !status.configuration().isVoter(to) || transfer != null) {
+      done.completeExceptionally(
+          new ConsensusException(
+              Kind.TRANSFER_REFUSED,
+              "only a leader transfers leadership, to a voter, one transfer at a time"));
+    } else if (to == self) {
+      done.complete(null);
+    } else if (attendance.silentNanos(to) > electionNanos) {
+      done.completeExceptionally(
+          new ConsensusException(Kind.TIMED_OUT, "the target does not reach the database"));
+    } else {
+      transfer = new Transfer(to, status.leadership().term(), nowNanos + 2 * electionNanos, done);
+      transferIndex = 0;
+    }
+  }
+
+  /** Completes the transfer once its target has read that it leads, or fails it when it is late. */
+  void followTransfer(Head head, long nowNanos) {
+    Transfer wanted = transfer;
+    if (wanted == null) {
+      return;
+    }
+    if (transferIndex == 0 && head.leader() == wanted.to) {
+      transferIndex = head.index();
+    }
+    if (transferIndex != 0 && attendance.held(wanted.to) >= transferIndex) {
+      transfer = null;
+      wanted.done.complete(null);
+    } else if (nowNanos - wanted.deadlineNanos >= 0) {
+      failTransfer(Kind.TIMED_OUT, "the target did not take over in time");
+    }
+  }
+
+  void failTransfer(Kind kind, String message) {
+    Transfer wanted = transfer;
+    transfer = null;
+    if (wanted != null) {
+      wanted.done.completeExceptionally(new ConsensusException(kind, message));
+    }
+  }
+}

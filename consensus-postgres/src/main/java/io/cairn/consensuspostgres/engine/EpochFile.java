@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.DiskFile;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code member/EPOCH}, which ties the member's state to one history of the journal.
+ *
+ * <p>The member records an epoch durably before it applies anything that it has read in that epoch.
+ * The epoch and the applied index therefore identify its state after any crash (J5).
+ *
+ * @param epoch the newest epoch that the member has seen, 0 for none
+ * @param seen an index that the journal was found to lack, so that a restart does not hide the
+ *     loss; otherwise 0
+ */
+record EpochFile(long epoch, long seen) {
+  private static final String DIRECTORY = "member";
+  static final String PATH = DIRECTORY + "/EPOCH";
+  private static final String NEXT = PATH + ".next";
+  private static final Pattern FORMAT =
+      Pattern.compile("epoch ([0-9a-f]{1,16})\nseen (\\d{1,18})\n");
+  private static final int BYTES_MAX = 64;
+
+  static EpochFile read(Disk disk) throws IOException {
+    if (!disk.exists(PATH)) {
+      return new EpochFile(0, 0);
+    }
+    ByteBuffer content = ByteBuffer.allocate(BYTES_MAX);
+    try (DiskFile file = disk.open(PATH)) {
+      var _ = file.read(0, content);
+    }
+    Matcher found = FORMAT.matcher(Bytes.of(content.array(), 0, content.position()).toUtf8());
+    if (!found.matches()) {
+      throw new IOException("the file is damaged");
+    }
+    // A former process may have been killed between its rename and its sync.
+    disk.syncDirectory(DIRECTORY);
+    return new EpochFile(
+        Long.parseUnsignedLong(found.group(1), 16), Long.parseLong(found.group(2)));
+  }
+
+  void write(Disk disk) throws IOException {
+    disk.createDirectories(DIRECTORY);
+    disk.syncDirectory("");
+    disk.remove(NEXT);
+    try (DiskFile file = disk.create(NEXT)) {
+      String text = "epoch " + Long.toHexString(epoch) + "\nseen " + seen + "\n";
+      file.write(0, Bytes.utf8(text).asByteBuffer());
+      file.sync();
+    }
+    disk.rename(NEXT, PATH);
+    disk.syncDirectory(DIRECTORY);
+  }
+}

@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.consensuspostgres.journal.Request;
+import io.cairn.consensuspostgres.journal.Response;
+import io.cairn.spi.consensus.AppliedPoint;
+import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusException.Kind;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusStatus;
+import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Bytes;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one exchange with the journal after another, whenever there is a reason: a proposal, a
+ * read, a hint, missing entries or the heartbeat. Everything that arrives during an exchange shares
+ * the next one.
+ *
+ * <p>After a failure the next exchange carries no batch. It fences the failed one, and its receipt
+ * shows whether the batch was appended. Only then is the batch sent again (C3).
+ */
+@OnLane("journal")
+final class ExchangeLoop {
+  private static final int RESPONSE_BYTES = 512 << 10;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  final Attendance attendance;
+  final Outage outage;
+
+  private final ConsensusOptions options;
+  private final Journal journal;
+  private final JournalConsensus.Environment environment;
+  private final Lane lane;
+  private final JournalMetrics metrics;
+  private final long electionNanos;
+  private final Request.Sender sender;
+  private final Applier applier;
+  private final Proposals proposals;
+  private final Reads reads = new Reads();
+  private final Delivery delivery;
+  private final Lineage lineage;
+  private final Election election;
+  private final Snapshots snapshots;
+  private final Housekeeping housekeeping;
+
+  private long sequence;
+  private boolean inFlight;
+  private boolean heartbeatDue = true;
+  private boolean mustSeed;
+  private boolean stopped;
+  private long hintedIndex;
+  private long confirmedNanos;
+
+  // Written by the journal lane; any thread reads immutable values. The leadership is replaced
+  // before the reads of a response are answered (C16).
+  private volatile @Nullable Head head;
+  private volatile Leadership leadership;
+
+  ExchangeLoop(
+      ConsensusOptions options,
+      long segmentBytesMin,
+      Journal journal,
+      JournalConsensus.Environment environment,
+      Lane lane,
+      Inbox inbox,
+      JournalMetrics metrics,
+      StateMachine machine) {
+    this.options = options;
+    this.journal = journal;
+    this.environment = environment;
+    this.lane = lane;
+    this.metrics = metrics;
+    Scheduler scheduler = environment.scheduler();
+    electionNanos = options.electionMillis() * NANOS_PER_MILLI;
+    sender =
+        new Request.Sender(
+            options.clusterId(), options.memberId(), options.boot(), environment.rng().next());
+    applier = new Applier(machine, scheduler.lane("apply"), () -> lane.execute(this::applied));
+    AppliedPoint recovered = applier.point();
+    leadership = new Leadership(recovered.term(), 0, false);
+    mustSeed = options.goesOnAlone() && recovered.index() > 0;
+    lineage = new Lineage(environment, journal.location(), recovered.index(), mustSeed);
+    proposals = new Proposals(inbox);
+    delivery = new Delivery(proposals, applier);
+    attendance = new Attendance(electionNanos);
+    outage = new Outage(environment.log(), journal.location());
+    election = new Election(options.memberId(), attendance, electionNanos, environment.rng());
+    snapshots =
+        new Snapshots(
+            journal,
+            machine,
+            applier,
+            environment,
+            scheduler.lane("snapshot"),
+            options.snapshotBytesPerSecondMax());
+    housekeeping =
+        new Housekeeping(
+            journal,
+            snapshots,
+            attendance,
+            delivery,
+            environment,
+            lane,
+            segmentBytesMin,
+            electionNanos);
+  }
+
+  @OnLane("any")
+  @Nullable Head head() {
+    return head;
+  }
+
+  @OnLane("any")
+  ConsensusStatus status() {
+    AppliedPoint applied = applier.point();
+    Head known = head;
+    long committed = known == null ? applied.index() : known.index();
+    return new ConsensusStatus(leadership, committed, applied.index(), applied.configuration());
+  }
+
+  /** Runs once per heartbeat interval. */
+  void tick() {
+    if (stopped) {
+      return;
+    }
+    long now = environment.time().nanos();
+    proposals.drain(reads.arrived);
+    proposals.expire(now);
+    reads.expire(now);
+    outage.tick();
+    Head known = head;
+    if (known != null) {
+      election.followTransfer(known, now);
+      // The other members may have elected a leader by now.
+      if (now - confirmedNanos > 2 * electionNanos) {
+        announce(election.resign(leadership.term()));
+      }
+    }
+    heartbeatDue = true;
+    advance();
+    var _ =
+        environment
+            .scheduler()
+            .after(options.heartbeatMillis() * NANOS_PER_MILLI, lane, this::tick);
+  }
+
+  /** Another member reports that the log has reached {@code index}. */
+  void hinted(long index) {
+    hintedIndex = Math.max(hintedIndex, index);
+    advance();
+  }
+
+  void transfer(long to, CompletableFuture<Void> done) {
+    if (stopped) {
+      done.completeExceptionally(new ConsensusException(Kind.STOPPED, "the member has stopped"));
+      return;
+    }
+    election.transfer(to, status(), environment.time().nanos(), done);
+    advance();
+  }
+
+  private void applied() {
+    Head known = head;
+    if (stopped || known == null) {
+      return;
+    }
+    delivery.deliver(List.of());
+    advance();
+  }
+
+  /** Begins an exchange, if none is in flight and there is a reason. */
+  void advance() {
+    if (stopped || inFlight || outage.isPausing()) {
+      return;
+    }
+    if (mustSeed) {
+      seed();
+      return;
+    }
+    proposals.drain(reads.arrived);
+    Head known = head;
+    Request.Append append = known == null ? null : nextAppend(known);
+    boolean canFetch = applier.hasRoom() && (known == null || delivery.held() >= known.start());
+    boolean isBehind = known == null || delivery.held() < Math.max(known.index(), hintedIndex);
+    if (heartbeatDue
+        || proposals.isInDoubt()
+        || append != null
+        || !reads.isEmpty()
+        || (canFetch && isBehind)) {
+      exchange(append, canFetch ? Scale.bytes(RESPONSE_BYTES) : 0);
+    }
+  }
+
+  private Request.@Nullable Append nextAppend(Head known) {
+    if (proposals.isInDoubt() || !known.isComplete()) {
+      return null;
+    }
+    if (known.index() == 0 && !options.bootstrap().isEmpty()) {
+      List<Entry> founders = options.bootstrap().stream().map(Entry::of).toList();
+      return new Request.Append(founders.size(), BatchFormat.encode(founders), true, 0, 0);
+    }
+    Request.Append campaign = election.campaign(known, applier.point());
+    return campaign != null || !proposals.hasWaiting() ? campaign : proposals.send(sequence + 1);
+  }
+
+  private void exchange(Request.@Nullable Append append, int bytesMax) {
+    heartbeatDue = false;
+    hintedIndex = 0;
+    reads.exchangeBegins();
+    if (append != null) {
+      metrics.appendedBytes.add(append.data().length());
+    }
+    long begun = environment.time().nanos();
+    Request request =
+        new Request(
+            sender, ++sequence, lineage.epoch(), lineage.seen(), delivery.held(), bytesMax, append);
+    await(
+        journal.exchange(request),
+        response -> {
+          metrics.exchanges.record(environment.time().nanos() - begun);
+          judge(response, append != null);
+        });
+  }
+
+  /** Creates the journal after this member's state, which {@link Housekeeping} then stores. */
+  private void seed() {
+    AppliedPoint point = applier.point();
+    await(
+        journal.create(options.clusterId(), point.index(), point.term(), lineage.epoch()),
+        _ -> mustSeed = false);
+  }
+
+  private <T> void await(CompletionStage<T> call, Consumer<T> confirmed) {
+    inFlight = true;
+    var _ =
+        call.whenComplete((result, failure) ->
+            lane.execute(() -> {
+              inFlight = false;
+              if (stopped) {
+                return;
+              }
+              if (failure == null) {
+                confirmed.accept(result);
+              } else {
+                failed(JournalException.describe(failure));
+              }
+              advance();
+            }));
+  }
+
+  private void failed(String why) {
+    metrics.failures.increment();
+    outage.failed(why);
+    heartbeatDue = true;
+  }
+
+  private void judge(Response response, boolean hadAppend) {
+    switch (response.verdict()) {
+      case ACCEPTED -> accept(response, hadAppend);
+      case OTHER_CLUSTER ->
+          failed(
+              "the journal belongs to cluster %x, but this member's data directory belongs to cluster %x; name the right database and schema, or start with an empty data directory"
+                  .formatted(response.head().cluster(), options.clusterId()));
+      case LOST -> throw fail(lineage.lost());
+      case FENCED ->
+          throw fail(
+              "another process has used the journal in %s as member %x: this data directory is a copy, or it has been copied; start with an empty data directory"
+                  .formatted(journal.location(), options.memberId()));
+    }
+  }
+
+  private void accept(Response response, boolean hadAppend) {
+    Head confirmed = response.head();
+    lineage.follow(confirmed);
+    head = confirmed;
+    confirmedNanos = environment.time().nanos();
+    proposals.settle(response.receipt());
+    // A full database may confirm every exchange that has no batch.
+    if (hadAppend || !proposals.hasWaiting()) {
+      outage.ended();
+    }
+    AppliedPoint applied = applier.point();
+    announce(election.observe(confirmed, applied.configuration()));
+    try {
+      delivery.deliver(response.batches());
+    } catch (IllegalArgumentException damaged) {
+      throw fail(
+          "the batch after index %d in %s is damaged (%s); check the database, and restore the store from a backup or from another member"
+              .formatted(delivery.held(), journal.location(), damaged.getMessage()));
+    }
+    reads.answer(confirmed.index());
+    if (response.receipt().sequence() == sequence) {
+      hintOthers(applied.configuration(), confirmed.index());
+    }
+    attendance.observe(response.members(), applied.configuration(), confirmedNanos);
+    election.followTransfer(confirmed, confirmedNanos);
+    housekeeping.step(confirmed, leadership.self(), applied.index());
+  }
+
+  private void hintOthers(Configuration members, long index) {
+    Bytes hint = Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+    for (List<Long> group : List.of(members.voters(), members.learners())) {
+      for (long member : group) {
+        if (member != options.memberId()) {
+          environment.network().send(member, PeerNetwork.Channel.CONSENSUS, hint);
+        }
+      }
+    }
+  }
+
+  private void announce(Leadership next) {
+    if (!next.equals(leadership)) {
+      leadership = next;
+      applier.announce(next);
+      environment
+          .log()
+          .info(
+              next.leader() == 0 ? "no leader is known" : "elected leader",
+              field("leader-member-id", Long.toHexString(next.leader())),
+              field("term", next.term()));
+    }
+  }
+
+  private Error fail(String message) {
+    return environment.exit().fail(message, new ConsensusException(Kind.LOG, message));
+  }
+
+  /** Answers everything that waits, and runs {@code ended} after the last call of the machine. */
+  void stop(Runnable ended) {
+    stopped = true;
+    proposals.drain(reads.arrived);
+    proposals.stop();
+    reads.stop();
+    election.failTransfer(Kind.STOPPED, "the member has stopped");
+    snapshots.stop(() -> applier.afterQueued(ended));
+  }
+}

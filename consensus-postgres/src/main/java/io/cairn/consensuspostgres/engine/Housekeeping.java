@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.consensuspostgres.journal.StoredSnapshot;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the journal small, and loads its snapshot when this member is behind the log's start.
+ *
+ * <p>The leader repeats three steps. It closes the current segment when that has grown, stores a
+ * snapshot that covers it, and drops it. The head shows which step is next, so any leader can go
+ * on.
+ */
+@OnLane("journal")
+final class Housekeeping {
+  private final Journal journal;
+  private final Snapshots snapshots;
+  private final Attendance attendance;
+  private final Delivery delivery;
+  private final JournalConsensus.Environment environment;
+  private final Lane lane;
+  private final long segmentBytesMin;
+
+  /** The pause between steps. It also lets the state machine flush the closed segment. */
+  private final long pauseNanos;
+
+  private boolean busy;
+  private long nextStepNanos;
+  private String lastFailure = "";
+
+  Housekeeping(
+      Journal journal,
+      Snapshots snapshots,
+      Attendance attendance,
+      Delivery delivery,
+      JournalConsensus.Environment environment,
+      Lane lane,
+      long segmentBytesMin,
+      long pauseNanos) {
+    this.journal = journal;
+    this.snapshots = snapshots;
+    this.attendance = attendance;
+    this.delivery = delivery;
+    this.environment = environment;
+    this.lane = lane;
+    this.segmentBytesMin = segmentBytesMin;
+    this.pauseNanos = pauseNanos;
+    this.nextStepNanos = environment.time().nanos();
+  }
+
+  /**
+   * Begins the next step, if one is due.
+   *
+   * @param head the head of the response that has just been delivered
+   */
+  void step(Head head, boolean leads, long applied) {
+    if (busy || environment.time().nanos() - nextStepNanos < 0) {
+      return;
+    }
+    // The old snapshot, the segment and the new snapshot stay below three times the state.
+    boolean full = head.segmentBytes() > Math.max(segmentBytesMin, head.snapshot().bytes() / 4 * 3);
+    if (delivery.held() < head.start()) {
+      if (head.isComplete()) {
+        delivery.awaitSnapshot(head.start());
+        load(head.snapshot());
+      }
+    } else if (!head.isComplete()) {
+      store(head);
+    } else if (!leads) {
+      return;
+    } else if (head.boundary() == head.start()) {
+      if (full) {
+        run("close a segment of the log", journal.rotate(), _ -> {});
+      }
+    } else if (head.snapshot().index() < head.boundary()) {
+      if (applied >= head.boundary()) {
+        store(head);
+      }
+    } else if (full || !attendance.isNeeded(head.boundary())) {
+      run("trim the log", journal.trim(), _ -> {});
+    }
+  }
+
+  private void load(StoredSnapshot snapshot) {
+    log("loading a snapshot from the database", snapshot);
+    run("load the snapshot", snapshots.load(snapshot), point -> delivery.installed(point.index()));
+  }
+
+  private void store(Head head) {
+    run(
+        "store a snapshot",
+        snapshots.store(environment.rng().next() | 1, head.epoch()),
+        stored -> log("stored a snapshot in the database", stored));
+  }
+
+  private void log(String message, StoredSnapshot snapshot) {
+    environment
+        .log()
+        .info(message, field("snapshot-index", snapshot.index()), field("bytes", snapshot.bytes()));
+  }
+
+  private <T> void run(String what, CompletionStage<T> step, Consumer<T> done) {
+    busy = true;
+    var _ =
+        step.whenComplete((result, failure) ->
+            lane.execute(() -> {
+              busy = false;
+              nextStepNanos = environment.time().nanos() + pauseNanos;
+              String why = failure == null ? "" : JournalException.describe(failure);
+              if (failure == null) {
+                done.accept(result);
+              } else if (!why.equals(lastFailure)) {
+                environment.log().warn("failed to " + what + "; retrying", field("error", why));
+              }
+              lastFailure = why;
+            }));
+  }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.environment.ThreadSafe;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Passes proposals and reads from any thread to the journal lane, and bounds proposals (C6). */
+@ThreadSafe
+final class Inbox {
+  /** One part in this many of each bound is reserved for clients that are not busy. */
+  private static final int RESERVE = 8;
+
+  /** A read that waits for its index. */
+  record Read(CompletableFuture<Long> index, long deadlineNanos) {}
+
+  private final int countMax;
+  private final long bytesMax;
+  private final Runnable wake;
+
+  // Guarded by this.
+  private final List<PendingProposal> proposals = new ArrayList<>();
+  private final List<Read> reads = new ArrayList<>();
+  private int count;
+  private long bytes;
+  private boolean closed;
+
+  /** Calls {@code wake}, without the lock, whenever the inbox ceases to be empty. */
+  Inbox(ConsensusOptions options, Runnable wake) {
+    this.countMax = options.waitingProposalsMax();
+    this.bytesMax = options.waitingBytesMax();
+    this.wake = wake;
+  }
+
+  /** Queues a proposal, or returns the reason to drop it. */
+  @Nullable DropReason offer(PendingProposal proposal, boolean busy) {
+    int length = proposal.entry.payload().length();
+    boolean first;
+    synchronized (this) {
+      if (closed) {
+        return DropReason.STOPPED;
+      }
+      if (count >= limit(countMax, busy) || (count > 0 && bytes + length > limit(bytesMax, busy))) {
+        return DropReason.OVERLOADED;
+      }
+      count++;
+      bytes += length;
+      first = isEmpty();
+      proposals.add(proposal);
+    }
+    if (first) {
+      wake.run();
+    }
+    return null;
+  }
+
+  /** Queues a read, unless the inbox is closed. */
+  boolean offer(Read read) {
+    boolean first;
+    synchronized (this) {
+      if (closed) {
+        return false;
+      }
+      first = isEmpty();
+      reads.add(read);
+    }
+    if (first) {
+      wake.run();
+    }
+    return true;
+  }
+
+  /** Moves everything that is queued. Proposals count toward the bounds until their release. */
+  synchronized void drainTo(Collection<PendingProposal> toProposals, Collection<Read> toReads) {
+    toProposals.addAll(proposals);
+    toReads.addAll(reads);
+    proposals.clear();
+    reads.clear();
+  }
+
+  synchronized void release(int releasedCount, long releasedBytes) {
+    count -= releasedCount;
+    bytes -= releasedBytes;
+  }
+
+  synchronized int pending() {
+    return count;
+  }
+
+  synchronized void close() {
+    closed = true;
+  }
+
+  private boolean isEmpty() {
+    return proposals.isEmpty() && reads.isEmpty();
+  }
+
+  private static long limit(long max, boolean busy) {
+    return busy ? max - max / RESERVE : max;
+  }
+}

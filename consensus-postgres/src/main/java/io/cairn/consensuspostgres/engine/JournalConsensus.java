@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusStatus;
+import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.store.Bytes;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Consensus by a journal that all members share (C1-C16). */
+@ThreadSafe
+public final class JournalConsensus implements Consensus, MetricSource, HealthCheck {
+  /** The smallest segment after which a server stores a snapshot. */
+  public static final long SEGMENT_BYTES_MIN = 64 << 20;
+
+  /** The surroundings of the engine. The disk is the member's data directory. */
+  public record Environment(
+      Disk disk,
+      Scheduler scheduler,
+      TimeSource time,
+      Rng rng,
+      EventLog log,
+      ProcessExit exit,
+      PeerNetwork network) {}
+
+  private final ConsensusOptions options;
+  private final long segmentBytesMin;
+  private final Journal journal;
+  private final Environment environment;
+  private final Lane lane;
+  private final Inbox inbox;
+  private final JournalMetrics metrics = new JournalMetrics();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  // The highest hint that the journal lane has not taken yet; 0 if no task for hints is queued.
+  private final AtomicLong hint = new AtomicLong();
+
+  // Written once by start; any thread reads it.
+  private volatile @Nullable ExchangeLoop loop;
+
+  /** Creates an engine that owns {@code journal}. */
+  public JournalConsensus(
+      ConsensusOptions options, long segmentBytesMin, Journal journal, Environment given) {
+    this.options = options;
+    this.segmentBytesMin = segmentBytesMin;
+    this.journal = journal;
+    this.environment =
+        new Environment(
+            given.disk(),
+            new WatchedScheduler(given.scheduler(), () -> ended.complete(null)),
+            given.time(),
+            given.rng().split("journal"),
+            given.log(),
+            given.exit(),
+            given.network());
+    this.lane = environment.scheduler().lane("journal");
+    this.inbox = new Inbox(options, () -> onLoop(ExchangeLoop::advance));
+  }
+
+  @Override
+  public void start(StateMachine machine) {
+    loop =
+        new ExchangeLoop(
+            options, segmentBytesMin, journal, environment, lane, inbox, metrics, machine);
+    environment.network().receive(PeerNetwork.Channel.CONSENSUS, (_, message) -> hinted(message));
+    onLoop(ExchangeLoop::tick);
+  }
+
+  private void hinted(Bytes message) {
+    long index = message.length() == Long.BYTES ? message.asByteBuffer().getLong() : 0;
+    if (index > 0 && hint.getAndAccumulate(index, Math::max) == 0) {
+      lane.execute(() -> Objects.requireNonNull(loop).hinted(hint.getAndSet(0)));
+    }
+  }
+
+  private void onLoop(Consumer<ExchangeLoop> task) {
+    ExchangeLoop running = loop;
+    if (running != null) {
+      lane.execute(() -> task.accept(running));
+    }
+  }
+
+  @Override
+  public void propose(Proposal proposal) {
+    offer(new Entry(proposal.payload(), null), proposal);
+  }
+
+  @Override
+  public void proposeChange(ConfigurationChange change, Proposal proposal) {
+    offer(Entry.of(change), proposal);
+  }
+
+  private void offer(Entry entry, Proposal proposal) {
+    DropReason refusal =
+        inbox.offer(new PendingProposal(entry, proposal, deadline()), proposal.isFromBusyClient());
+    if (refusal != null) {
+      proposal.dropped(refusal);
+    }
+  }
+
+  private long deadline() {
+    return environment.time().nanos()
+        + TimeUnit.MILLISECONDS.toNanos(options.requestTimeoutMillis());
+  }
+
+  @Override
+  public CompletionStage<Long> readIndex() {
+    CompletableFuture<Long> index = new CompletableFuture<>();
+    return inbox.offer(new Inbox.Read(index, deadline())) ? index : notRunning();
+  }
+
+  private static <T> CompletionStage<T> notRunning() {
+    return CompletableFuture.failedFuture(
+        new ConsensusException(ConsensusException.Kind.STOPPED, "the member is not running"));
+  }
+
+  /** Another member can append at any time, so even a sole voter has to ask the journal. */
+  @Override
+  public long tryReadIndex() {
+    return NO_INDEX;
+  }
+
+  @Override
+  public CompletionStage<Void> transferLeadership(long member) {
+    if (loop == null || ended.isDone()) {
+      return notRunning();
+    }
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    onLoop(running -> running.transfer(member, done));
+    return done;
+  }
+
+  @Override
+  public ConsensusStatus status() {
+    ExchangeLoop running = loop;
+    return running == null
+        ? new ConsensusStatus(Leadership.NONE, 0, 0, Configuration.EMPTY)
+        : running.status();
+  }
+
+  @Override
+  public long acknowledgedIndex(long member) {
+    ExchangeLoop running = loop;
+    return running == null ? 0 : running.attendance.held(member);
+  }
+
+  @Override
+  public boolean needsMajority() {
+    return false;
+  }
+
+  @Override
+  public long silentNanos(long member) {
+    ExchangeLoop running = loop;
+    return running == null ? 0 : running.attendance.silentNanos(member);
+  }
+
+  private boolean isAvailable() {
+    ExchangeLoop running = loop;
+    return running != null && running.outage.isAvailable();
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return isAvailable()
+        ? List.of()
+        : List.of(
+            new Problem(
+                Severity.FAILURE,
+                "This member cannot use the database that keeps the log.",
+                "The member's log names the cause. The member continues when the database is"
+                    + " back."));
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    ExchangeLoop running = loop;
+    metrics.collect(sink, inbox.pending(), isAvailable(), running == null ? null : running.head());
+  }
+
+  @Override
+  public void stop() {
+    inbox.close();
+    if (loop != null) {
+      onLoop(running -> running.stop(() -> ended.complete(null)));
+      ended.join();
+    }
+    journal.close();
+  }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scheduler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Finds the cluster of a journal for a new member, and retries until the database responds. */
+@OnLane("journal-opening")
+public final class JournalOpening {
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Journal journal;
+  private final Scheduler scheduler;
+  private final Lane lane;
+  private final Outage outage;
+  private final long clusterIfNew;
+  private final long epochIfNew;
+  private final CompletableFuture<Long> cluster = new CompletableFuture<>();
+
+  /** Draws the ids of a journal that does not exist yet. */
+  public JournalOpening(Journal journal, Scheduler scheduler, EventLog log, Rng rng) {
+    this.journal = journal;
+    this.scheduler = scheduler;
+    this.lane = scheduler.lane("journal-opening");
+    this.outage = new Outage(log, journal.location());
+    this.clusterIfNew = rng.next() | 1;
+    this.epochIfNew = rng.next() | 1;
+  }
+
+  /** Creates the journal if necessary. The result never completes if {@code stop} does first. */
+  @OnLane("any")
+  public CompletableFuture<Long> open(CompletableFuture<?> stop) {
+    var _ =
+        journal
+            .create(clusterIfNew, 0, 1, epochIfNew)
+            .whenComplete((found, failure) ->
+                lane.execute(() -> {
+                  if (failure == null) {
+                    outage.ended();
+                    cluster.complete(found);
+                  } else if (!stop.isDone()) {
+                    outage.failed(JournalException.describe(failure));
+                    var _ = scheduler.after(RETRY_NANOS, lane, () -> retry(stop));
+                  }
+                }));
+    return cluster;
+  }
+
+  private void retry(CompletableFuture<?> stop) {
+    var _ = open(stop);
+  }
+}

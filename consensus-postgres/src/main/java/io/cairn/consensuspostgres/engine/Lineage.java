@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.environment.OnLane;
+import java.io.IOException;
+
+/** Tracks which history of the journal this member depends on, and stops it on another (J5). */
+@OnLane("journal")
+final class Lineage {
+  private final JournalConsensus.Environment environment;
+  private final String location;
+
+  private long epoch;
+  private long seen;
+
+  /**
+   * Reads the member's file.
+   *
+   * @param seeds whether the member may create a journal from its state
+   * @throws ConsensusException if the file cannot be read
+   */
+  Lineage(JournalConsensus.Environment environment, String location, long applied, boolean seeds) {
+    this.environment = environment;
+    this.location = location;
+    try {
+      EpochFile file = EpochFile.read(environment.disk());
+      epoch = file.epoch();
+      seen = seeds ? applied : Math.max(applied, file.seen());
+      if (seeds && epoch == 0) {
+        epoch = environment.rng().next() | 1;
+        new EpochFile(epoch, 0).write(environment.disk());
+      }
+    } catch (IOException e) {
+      throw new ConsensusException(
+          ConsensusException.Kind.LOG,
+          "cannot use '%s' in the data directory: %s; check the disk, or start with an empty data directory, which is filled from the database"
+              .formatted(EpochFile.PATH, e.getMessage()),
+          e);
+    }
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  /** The highest index that this member knows to be committed. */
+  long seen() {
+    return seen;
+  }
+
+  /** Follows an accepted head. This must precede the use of anything else in the response. */
+  void follow(Head head) {
+    if (head.epoch() != epoch) {
+      record(new EpochFile(head.epoch(), 0));
+      epoch = head.epoch();
+    }
+    InvariantViolation.check(head.index() >= seen, "an accepted head never goes back");
+    seen = head.index();
+  }
+
+  /** Records the loss, and returns the message with which the member stops. */
+  String lost() {
+    record(new EpochFile(epoch, seen));
+    return ("the journal in %s lacks entries that this member has seen, up to index %d: the"
+            + " database has lost commits in a fail-over or a restore, or it holds another"
+            + " history. Stop all members. To keep this member's data, start it once with"
+            + " --force-new-cluster on a new schema. To accept the loss, keep the schema. Start"
+            + " all other members with empty data directories, and restart clients that watch")
+        .formatted(location, seen);
+  }
+
+  private void record(EpochFile file) {
+    try {
+      file.write(environment.disk());
+    } catch (IOException e) {
+      throw environment
+          .exit()
+          .fail("cannot write '" + EpochFile.PATH + "' in the data directory; check the disk", e);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.OnLane;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Logs each cause of an outage of the journal once, and spaces out the retries. */
+@OnLane("journal")
+final class Outage {
+  private static final int PAUSE_TICKS_MAX = 5;
+
+  /** Several hosts may fail in turn, each with its own message. */
+  private static final int CAUSES_MAX = 16;
+
+  private final EventLog log;
+  private final String location;
+  private final Set<String> logged = new HashSet<>();
+
+  private int failures;
+  private int pauseTicks;
+
+  // Written by the journal lane, and read by health checks on any thread.
+  private volatile boolean available;
+
+  Outage(EventLog log, String location) {
+    this.log = log;
+    this.location = location;
+  }
+
+  /** The first failure is retried at once, because most are broken connections. */
+  void failed(String why) {
+    pauseTicks = Math.min(failures, PAUSE_TICKS_MAX);
+    failures = pauseTicks + 1;
+    available = false;
+    if (logged.size() < CAUSES_MAX && logged.add(why)) {
+      log.warn(
+          "cannot use the database; requests wait, and the member retries",
+          field("journal", location),
+          field("error", why));
+    }
+  }
+
+  void ended() {
+    if (failures > 0) {
+      log.info("the database is available again", field("journal", location));
+      logged.clear();
+    }
+    failures = 0;
+    available = true;
+  }
+
+  void tick() {
+    pauseTicks = Math.max(0, pauseTicks - 1);
+  }
+
+  boolean isPausing() {
+    return pauseTicks > 0;
+  }
+
+  @OnLane("any")
+  boolean isAvailable() {
+    return available;
+  }
+}

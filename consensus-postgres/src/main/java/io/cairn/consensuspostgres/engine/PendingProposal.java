@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.environment.OnLane;
+import org.jspecify.annotations.Nullable;
+
+/** A proposal of this process, from its admission until it is returned or dropped. */
+@OnLane("journal")
+final class PendingProposal {
+  final Entry entry;
+  final long deadlineNanos;
+
+  private @Nullable Proposal proposal;
+
+  PendingProposal(Entry entry, Proposal proposal, long deadlineNanos) {
+    this.entry = entry;
+    this.proposal = proposal;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  boolean isResolved() {
+    return proposal == null;
+  }
+
+  /** Returns the proposer's object at the first call, and null afterwards (C3). */
+  @Nullable Proposal resolve() {
+    Proposal first = proposal;
+    proposal = null;
+    return first;
+  }
+}

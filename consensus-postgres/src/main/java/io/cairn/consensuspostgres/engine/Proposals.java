@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.consensuspostgres.journal.Request;
+import io.cairn.consensuspostgres.journal.Response;
+import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the proposals of this process.
+ *
+ * <table>
+ *   <caption>The states of a proposal</caption>
+ *   <tr><th>from</th><th>to</th><th>because</th></tr>
+ *   <tr><td>waiting</td><td>in doubt</td><td>an exchange carries it</td></tr>
+ *   <tr><td>in doubt</td><td>appended</td><td>a response has the receipt of that exchange</td></tr>
+ *   <tr><td>in doubt</td><td>waiting</td><td>a later exchange has fenced it (J4)</td></tr>
+ *   <tr><td>appended</td><td>resolved</td><td>its entry is passed to the apply lane</td></tr>
+ *   <tr><td>any</td><td>resolved</td><td>it has timed out, or the engine stops</td></tr>
+ * </table>
+ */
+@OnLane("journal")
+final class Proposals {
+  private static final int BATCH_BYTES = 1 << 20;
+
+  /** A batch of this process in the log. */
+  record Appended(long first, long term, List<PendingProposal> proposals) {}
+
+  private final Inbox inbox;
+
+  // All three are in the order of proposing, which is also the order of the deadlines.
+  private final Deque<Appended> appended = new ArrayDeque<>();
+  private List<PendingProposal> inDoubt = List.of();
+  private final Deque<PendingProposal> waiting = new ArrayDeque<>();
+
+  private long doubtfulSequence;
+
+  Proposals(Inbox inbox) {
+    this.inbox = inbox;
+  }
+
+  /** Takes new proposals from the inbox, and adds its reads to {@code reads}. */
+  void drain(Collection<Inbox.Read> reads) {
+    inbox.drainTo(waiting, reads);
+  }
+
+  boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
+  boolean isInDoubt() {
+    return !inDoubt.isEmpty();
+  }
+
+  /** Makes the next batch of waiting proposals, for the exchange {@code sequence}. */
+  Request.Append send(long sequence) {
+    InvariantViolation.check(!isInDoubt(), "one batch is in doubt at a time");
+    inDoubt = new ArrayList<>();
+    doubtfulSequence = sequence;
+    List<Entry> entries = new ArrayList<>();
+    for (long room = Scale.bytes(BATCH_BYTES); room > 0 && hasWaiting(); ) {
+      PendingProposal next = waiting.removeFirst();
+      inDoubt.add(next);
+      entries.add(next.entry);
+      room -= next.entry.payload().length();
+    }
+    return new Request.Append(entries.size(), BatchFormat.encode(entries), false, 0, 0);
+  }
+
+  /** Decides the batch in doubt by the receipt in an accepted response. */
+  void settle(Response.Receipt receipt) {
+    if (isInDoubt() && receipt.sequence() == doubtfulSequence) {
+      appended.add(new Appended(receipt.first(), receipt.term(), inDoubt));
+    } else {
+      for (PendingProposal fenced : inDoubt.reversed()) {
+        if (!fenced.isResolved()) {
+          waiting.addFirst(fenced);
+        }
+      }
+    }
+    inDoubt = List.of();
+  }
+
+  /** Removes and returns the batch of this process that begins at {@code first}, if any. */
+  @Nullable Appended take(long first) {
+    Appended next = appended.peekFirst();
+    return next != null && next.first() == first ? appended.removeFirst() : null;
+  }
+
+  /** Resolves a batch, and returns the proposers' objects; null for those that timed out. */
+  List<@Nullable Proposal> resolve(Appended batch) {
+    List<@Nullable Proposal> objects = new ArrayList<>(batch.proposals().size());
+    int count = 0;
+    long bytes = 0;
+    for (PendingProposal pending : batch.proposals()) {
+      Proposal proposal = pending.resolve();
+      objects.add(proposal);
+      if (proposal != null) {
+        count++;
+        bytes += pending.entry.payload().length();
+      }
+    }
+    inbox.release(count, bytes);
+    return objects;
+  }
+
+  /** Drops the batches that begin within an installed snapshot, which holds no results. */
+  void skipThrough(long index) {
+    while (!appended.isEmpty() && appended.getFirst().first() <= index) {
+      appended.removeFirst().proposals().forEach(pending -> drop(pending, DropReason.TIMED_OUT));
+    }
+  }
+
+  /** Drops the proposals whose deadline has passed. */
+  void expire(long nowNanos) {
+    while (!appended.isEmpty() && expire(appended.getFirst().proposals(), nowNanos)) {
+      appended.removeFirst();
+    }
+    var _ = expire(inDoubt, nowNanos);
+    while (hasWaiting() && nowNanos - waiting.getFirst().deadlineNanos >= 0) {
+      drop(waiting.removeFirst(), DropReason.TIMED_OUT);
+    }
+  }
+
+  /** Returns whether the whole batch has expired. */
+  private boolean expire(List<PendingProposal> batch, long nowNanos) {
+    for (PendingProposal pending : batch) {
+      if (nowNanos - pending.deadlineNanos < 0) {
+        return false;
+      }
+      drop(pending, DropReason.TIMED_OUT);
+    }
+    return true;
+  }
+
+  /** Drops all proposals (C12). */
+  void stop() {
+    skipThrough(Long.MAX_VALUE);
+    inDoubt.forEach(pending -> drop(pending, DropReason.TIMED_OUT));
+    while (hasWaiting()) {
+      drop(waiting.removeFirst(), DropReason.STOPPED);
+    }
+  }
+
+  private void drop(PendingProposal pending, DropReason reason) {
+    Proposal proposal = pending.resolve();
+    if (proposal != null) {
+      inbox.release(1, pending.entry.payload().length());
+      proposal.dropped(reason);
+    }
+  }
+}

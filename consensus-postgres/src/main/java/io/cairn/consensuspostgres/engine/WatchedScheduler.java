@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.engine;
+
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+
+/**
+ * Reports a task that throws. Its lane runs nothing afterwards (X3), so a stop must not wait for
+ * it. This matters in an embedded server, whose process continues.
+ */
+@ThreadSafe
+record WatchedScheduler(Scheduler scheduler, Runnable failed) implements Scheduler {
+  @Override
+  public Lane lane(String name) {
+    return new WatchedLane(scheduler.lane(name), failed);
+  }
+
+  @Override
+  public Cancellable after(long delayNanos, Lane lane, Runnable task) {
+    WatchedLane watched = (WatchedLane) lane;
+    return scheduler.after(delayNanos, watched.lane, () -> watched.run(task));
+  }
+
+  private record WatchedLane(Lane lane, Runnable failed) implements Lane {
+    @Override
+    public String name() {
+      return lane.name();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      lane.execute(() -> run(task));
+    }
+
+    void run(Runnable task) {
+      boolean returned = false;
+      try {
+        task.run();
+        returned = true;
+      } finally {
+        if (!returned) {
+          failed.run();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A consensus engine whose log is a {@link io.cairn.consensuspostgres.journal.Journal}.
+ *
+ * <p>Every member appends by itself, and has one exchange in flight. A leader exists only for the
+ * kernel's leases and for trimming. No guarantee depends on a clock or on the peer network, which
+ * only carries hints that the log has grown.
+ *
+ * <p>This package must never know SQL, threads or sockets, so that it runs in the simulator. Start
+ * reading at {@code ExchangeLoop}.
+ */
+@NullMarked
+package io.cairn.consensuspostgres.engine;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.jdbc;
+
+import io.cairn.consensuspostgres.journal.JournalException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Properties;
+
+/**
+ * Where a journal is, and how to log in.
+ *
+ * @param passwordFile is read at each connection, so that the password can be changed
+ * @param password applies if neither the file nor the URL has one
+ * @param acceptsAsynchronousStandbys whether the operator accepts that a fail-over loses commits
+ */
+public record Database(
+    DatabaseUrl url,
+    String schema,
+    Optional<Path> passwordFile,
+    Optional<String> password,
+    boolean acceptsAsynchronousStandbys) {
+  /** Checks the name of the schema, which becomes a part of statements. */
+  public Database {
+    if (!schema.matches("[a-z_][a-z0-9_]{0,62}") || schema.startsWith("pg_")) {
+      throw new IllegalArgumentException(
+          "the name of a schema has up to 63 lower-case letters, digits and underscores, and does"
+              + " not begin with a digit or 'pg_'; found '"
+              + schema
+              + "'");
+    }
+  }
+
+  /** The qualified name of an object of the journal. */
+  String qualify(String name) {
+    return '"' + schema + "\"." + name;
+  }
+
+  Properties driverProperties() {
+    Properties properties = new Properties();
+    properties.setProperty("ApplicationName", "cairn");
+    properties.setProperty("tcpKeepAlive", "true");
+    password.ifPresent(given -> properties.setProperty("password", given));
+    properties.putAll(url.properties());
+    passwordFile.ifPresent(file -> properties.setProperty("password", readPassword(file)));
+    if (properties.containsKey("sslkey")) {
+      properties.putIfAbsent("pemKeyAlgorithm", keyAlgorithm(properties.getProperty("sslkey")));
+    }
+    // A pooler in transaction mode loses named statements.
+    properties.setProperty("prepareThreshold", "0");
+    properties.setProperty("socketFactory", TrackedSockets.class.getName());
+    return properties;
+  }
+
+  /** The driver must be told the algorithm of a key in PEM form. It reports unreadable files. */
+  private static String keyAlgorithm(String file) {
+    try {
+      String base64 = Files.readString(Path.of(file)).replaceAll("-----[A-Z ]+-----", "");
+      PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64));
+      return KeyFactory.getInstance("EC").generatePrivate(key).getAlgorithm();
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException _) {
+      return "RSA";
+    }
+  }
+
+  private static String readPassword(Path file) {
+    try {
+      return Files.readString(file).replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+    } catch (IOException e) {
+      throw new JournalException(
+          "cannot read --postgres-password-file '%s' (%s); check its path and permissions"
+              .formatted(file, e.getClass().getSimpleName()),
+          e);
+    }
+  }
+
+  /** The location, without a password. */
+  @Override
+  public String toString() {
+    return "schema '" + schema + "' of " + url;
+  }
+}

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.jdbc;
+
+import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.consensuspostgres.journal.Request;
+import io.cairn.consensuspostgres.journal.Response;
+import io.cairn.consensuspostgres.journal.StoredSnapshot;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Bytes;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A journal in a schema of a PostgreSQL database. Exchanges have a connection of their own, so that
+ * snapshots do not delay them.
+ */
+@ThreadSafe
+public final class PostgresJournal implements Journal {
+  private static final long EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long HOUSEKEEPING_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Request.Append NO_APPEND = new Request.Append(0, Bytes.EMPTY, false, 0, 0);
+
+  /** The verdicts by their numbers in {@code schema.sql}. */
+  private static final List<Response.Verdict> VERDICTS =
+      List.of(
+          Response.Verdict.ACCEPTED,
+          Response.Verdict.FENCED,
+          Response.Verdict.LOST,
+          Response.Verdict.OTHER_CLUSTER);
+
+  /** Reads the result of a statement. */
+  @FunctionalInterface
+  private interface Reader<T> {
+    T read(ResultSet rows) throws SQLException;
+  }
+
+  private final Database database;
+  private final Scheduler scheduler;
+  private final Lane watchdog;
+  private final Session exchanges;
+  private final Session housekeeping;
+  private final String exchangeQuery;
+
+  // Written by close, and read by the watchdog.
+  private volatile boolean closed;
+
+  /** Creates lanes. The first call connects. */
+  public PostgresJournal(Database database, Scheduler scheduler, TimeSource time, EventLog log) {
+    this.database = database;
+    this.scheduler = scheduler;
+    ServerCheck check = new ServerCheck(database, log);
+    AtomicInteger host = new AtomicInteger();
+    exchanges =
+        new Session(database, check, host, scheduler.lane("postgres"), time, EXCHANGE_NANOS);
+    housekeeping =
+        new Session(
+            database, check, host, scheduler.lane("postgres-snapshots"), time, HOUSEKEEPING_NANOS);
+    exchangeQuery = call("exchange", 14);
+    watchdog = scheduler.lane("postgres-timeouts");
+    watchdog.execute(this::watch);
+  }
+
+  private void watch() {
+    exchanges.watch();
+    housekeeping.watch();
+    if (!closed) {
+      var _ = scheduler.after(WATCH_NANOS, watchdog, this::watch);
+    }
+  }
+
+  @Override
+  public String location() {
+    return database.toString();
+  }
+
+  @Override
+  public CompletionStage<Long> create(long cluster, long index, long term, long epoch) {
+    return onPrimary(
+        connection -> Schema.create(connection, database, cluster, index, term, epoch));
+  }
+
+  @Override
+  public CompletionStage<Response> exchange(Request request) {
+    Request.Sender sender = request.sender();
+    Request.Append append = Objects.requireNonNullElse(request.append(), NO_APPEND);
+    return onPrimary(connection -> {
+      try {
+        return query(
+            connection,
+            exchangeQuery,
+            PostgresJournal::response,
+            sender.cluster(),
+            sender.member(),
+            sender.boot(),
+            sender.run(),
+            request.sequence(),
+            request.epoch(),
+            request.seen(),
+            request.held(),
+            (long) request.bytesMax(),
+            (long) append.count(),
+            append.ifEmpty(),
+            append.ifTerm(),
+            append.leader(),
+            append.data());
+      } catch (SQLException e) {
+        if (SqlErrors.LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+          var _ = query(connection, call("end_stalled_sessions", 0), ResultSet::next);
+        }
+        throw e;
+      }
+    });
+  }
+
+  private <T> CompletionStage<T> onPrimary(Session.Work<T> work) {
+    return exchanges.call(connection -> {
+      try {
+        return work.run(connection);
+      } catch (SQLException | JournalException e) {
+        exchanges.preferNextHost();
+        throw e;
+      }
+    });
+  }
+
+  private static Response response(ResultSet rows) throws SQLException {
+    rows.next();
+    long[] n = numbers(rows);
+    List<Response.Presence> members = new ArrayList<>();
+    List<Response.Batch> batches = new ArrayList<>();
+    while (rows.next()) {
+      long[] row = numbers(rows);
+      if (rows.getInt(1) == 1) {
+        members.add(new Response.Presence(row[0], row[1], row[2]));
+      } else {
+        batches.add(new Response.Batch(row[0], row[1], Bytes.of(rows.getBytes(3))));
+      }
+    }
+    StoredSnapshot snapshot = new StoredSnapshot(n[9], n[10], (int) n[11], n[12]);
+    return new Response(
+        VERDICTS.get((int) n[0]),
+        new Head(n[1], n[2], n[3], n[4], n[5], n[6], n[7], n[8], snapshot),
+        new Response.Receipt(n[13], n[14], n[15]),
+        members,
+        batches);
+  }
+
+  private static long[] numbers(ResultSet rows) throws SQLException {
+    return Arrays.stream((Long[]) rows.getArray(2).getArray()).mapToLong(Long::longValue).toArray();
+  }
+
+  @Override
+  public CompletionStage<Void> rotate() {
+    return perform("rotate");
+  }
+
+  @Override
+  public CompletionStage<Void> trim() {
+    return perform("trim_log");
+  }
+
+  @Override
+  public CompletionStage<Void> beginSnapshot(long id) {
+    return perform("begin_snapshot", id);
+  }
+
+  @Override
+  public CompletionStage<Void> writeChunk(long id, int number, Bytes data) {
+    return perform("write_chunk", id, (long) number, data);
+  }
+
+  @Override
+  public CompletionStage<Void> completeSnapshot(StoredSnapshot snapshot, long epoch) {
+    return perform(
+        "complete_snapshot",
+        snapshot.id(),
+        snapshot.index(),
+        (long) snapshot.chunks(),
+        snapshot.bytes(),
+        epoch);
+  }
+
+  @Override
+  public CompletionStage<Bytes> readChunk(long id, int number) {
+    String query =
+        "SELECT data FROM " + database.qualify("snapshots") + " WHERE id = ? AND number = ?";
+    Reader<Bytes> chunk =
+        rows -> {
+          if (!rows.next()) {
+            throw new JournalException("the snapshot was replaced while it was read");
+          }
+          return Bytes.of(rows.getBytes(1));
+        };
+    return housekeeping.call(connection -> query(connection, query, chunk, id, number));
+  }
+
+  private CompletionStage<Void> perform(String function, Object... arguments) {
+    String query = call(function, arguments.length);
+    return housekeeping
+        .call(connection -> query(connection, query, ResultSet::next, arguments))
+        .thenRun(() -> {});
+  }
+
+  private String call(String function, int arguments) {
+    String marks = String.join(", ", Collections.nCopies(arguments, "?"));
+    return "SELECT * FROM " + database.qualify(function) + "(" + marks + ")";
+  }
+
+  /** Runs a statement as one transaction. The driver returns after the commit. */
+  private static <T> T query(
+      Connection connection, String query, Reader<T> reader, Object... arguments)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(query)) {
+      Session.bind(statement, arguments);
+      try (ResultSet rows = statement.executeQuery()) {
+        Session.requireNoWarning(statement.getWarnings());
+        return reader.read(rows);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    exchanges.close();
+    housekeeping.close();
+  }
+}

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.jdbc;
+
+import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.net.Socket;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+
+/**
+ * One connection to the primary, used on one lane. It connects when it is needed, and disconnects
+ * after any failure.
+ */
+@ThreadSafe
+final class Session {
+  private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** Statements on the connection. */
+  @FunctionalInterface
+  interface Work<T> {
+    T run(Connection connection) throws SQLException;
+  }
+
+  private final Database database;
+  private final ServerCheck check;
+  private final Lane lane;
+  private final TimeSource time;
+  private final long timeoutNanos;
+
+  /** The position of the host to try first, which the sessions of a journal share. */
+  private final AtomicInteger preferred;
+
+  // Owned by the lane.
+  private @Nullable Connection connection;
+  private int host;
+
+  // Written by the lane and read by the watchdog. A race closes a connection needlessly at worst.
+  private volatile @Nullable Socket socket;
+  private volatile long deadlineNanos;
+  private volatile boolean working;
+
+  // Written by the watchdog and by close, and read by the lane.
+  private volatile boolean timedOut;
+  private volatile boolean closed;
+
+  Session(
+      Database database,
+      ServerCheck check,
+      AtomicInteger preferred,
+      Lane lane,
+      TimeSource time,
+      long timeoutNanos) {
+    this.database = database;
+    this.check = check;
+    this.preferred = preferred;
+    this.lane = lane;
+    this.time = time;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  <T> CompletionStage<T> call(Work<T> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    lane.execute(() -> {
+      try {
+        result.complete(run(work));
+      } catch (JournalException e) {
+        result.completeExceptionally(e);
+      }
+    });
+    return result;
+  }
+
+  private <T> T run(Work<T> work) {
+    try {
+      Connection open = connect();
+      try {
+        allow(timeoutNanos);
+        return work.run(open);
+      } catch (SQLException | JournalException e) {
+        disconnect();
+        throw new JournalException(describe(e), e);
+      }
+    } finally {
+      working = false;
+    }
+  }
+
+  /** Makes the next connection try another host first: a deposed primary may still accept one. */
+  void preferNextHost() {
+    preferred.compareAndSet(host, (host + 1) % database.url().hosts().size());
+  }
+
+  private Connection connect() {
+    Connection open = connection;
+    if (open != null && host == preferred.get() && !closed) {
+      return open;
+    }
+    disconnect();
+    int count = database.url().hosts().size();
+    int first = preferred.get();
+    Map<Integer, String> failures = new TreeMap<>();
+    for (int i = 0; i < count && !closed; i++) {
+      host = (first + i) % count;
+      try {
+        allow(CONNECT_NANOS);
+        open = open(database.url().hosts().get(host));
+        connection = open;
+        check.run(open);
+        open.clearWarnings();
+        preferred.set(host);
+        return open;
+      } catch (SQLException | JournalException e) {
+        disconnect();
+        failures.put(host, describe(e));
+      }
+    }
+    throw new JournalException(
+        closed ? "the member has stopped" : String.join(" | ", failures.values()));
+  }
+
+  private Connection open(String address) throws SQLException {
+    Properties properties = database.driverProperties();
+    properties.putIfAbsent("connectTimeout", "3");
+    Connection opened =
+        ScopedValue.where(TrackedSockets.OWNER, this::track)
+            .call(() -> new Driver().connect(database.url().jdbcUrl(address), properties));
+    return Objects.requireNonNull(opened, "the driver accepts the URLs that are built for it");
+  }
+
+  private void track(Socket opened) {
+    socket = opened;
+    // The driver may try again on another socket, without TLS or with it.
+    if (closed || timedOut) {
+      closeSocket();
+    }
+  }
+
+  private void allow(long nanos) {
+    deadlineNanos = time.nanos() + nanos;
+    timedOut = false;
+    working = true;
+    if (closed) {
+      closeSocket(); // The closing thread may have seen the session idle.
+    }
+  }
+
+  private String describe(Exception failure) {
+    String why =
+        timedOut
+            ? "the server did not respond in time; it may be unreachable, or wait for a synchronous"
+                + " standby"
+            : failure instanceof SQLException error
+                ? SqlErrors.describe(error)
+                : failure.getMessage();
+    return database.url().hosts().get(host) + ": " + why;
+  }
+
+  /** Ends a call that has passed its deadline. Any thread. */
+  void watch() {
+    if (working && time.nanos() - deadlineNanos > 0) {
+      timedOut = true;
+      closeSocket();
+    }
+  }
+
+  /** Ends the call in flight, and fails all later ones. Any thread. */
+  void close() {
+    closed = true;
+    if (working) {
+      closeSocket();
+    }
+    lane.execute(this::disconnect);
+  }
+
+  private void disconnect() {
+    Connection open = connection;
+    connection = null;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (SQLException _) {
+      closeSocket(); // The connection is broken, so only its socket is left.
+    }
+  }
+
+  private void closeSocket() {
+    Socket open = socket;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (IOException _) {
+      socket = null; // The descriptor is released even if close reports an error.
+    }
+  }
+
+  static void bind(PreparedStatement statement, Object... arguments) throws SQLException {
+    for (int i = 0; i < arguments.length; i++) {
+      if (arguments[i] instanceof Bytes bytes) {
+        boolean isWhole = bytes.length() == bytes.array().length;
+        statement.setBytes(i + 1, isWhole ? bytes.array() : bytes.toByteArray());
+      } else {
+        statement.setObject(i + 1, arguments[i]);
+      }
+    }
+  }
+
+  /**
+   * If its wait for the standby is cancelled, a commit succeeds with only a warning, although it
+   * may not have been replicated (J2).
+   */
+  static void requireNoWarning(@Nullable SQLWarning first) {
+    for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
+      if (!"00000".equals(warning.getSQLState())) {
+        throw new JournalException(
+            "the server did not confirm the commit without a warning: " + warning.getMessage());
+      }
+    }
+  }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.jdbc;
+
+import java.sql.SQLException;
+import java.util.Objects;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+/** Describes the errors of the driver for operators, by the codes of PostgreSQL's appendix A. */
+final class SqlErrors {
+  static final String LOCK_NOT_AVAILABLE = "55P03";
+
+  private SqlErrors() {}
+
+  /** One line: what happened and what to do. */
+  static String describe(SQLException error) {
+    ServerErrorMessage server =
+        error instanceof PSQLException reported ? reported.getServerErrorMessage() : null;
+    String text = String.valueOf(server != null ? server.getMessage() : error.getMessage());
+    Throwable cause = error.getCause();
+    if (server == null && cause != null && cause.getMessage() != null) {
+      text += " (" + cause.getMessage() + ")";
+    }
+    return text.replaceAll("\\s+", " ").replaceFirst("\\.$", "")
+        + advice(Objects.requireNonNullElse(error.getSQLState(), ""));
+  }
+
+  private static String advice(String state) {
+    return switch (state) {
+      case "28P01", "28000" ->
+          "; check the user in --postgres-url, the password, and the server's pg_hba.conf";
+      case "3D000" -> "; create the database, or correct --postgres-url";
+      case "3F000", "42883", "42P01" ->
+          "; this database has no journal in that schema. Correct --postgres-url and"
+              + " --postgres-schema, or create the journal from this member's data with"
+              + " --force-new-cluster";
+      case "42501" ->
+          "; the role must own the schema, or have the CREATE privilege on the database";
+      case "25006" -> "; the database is read-only, and the member needs a writable primary";
+      case "53100" -> "; free some space on the database server";
+      case "53300" -> "; each member needs two connections";
+      case LOCK_NOT_AVAILABLE ->
+          "; another session holds a lock on the journal, or waits for a synchronous standby";
+      case "XX001" -> "; restore the store from a backup or from a member";
+      default -> "";
+    };
+  }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.jdbc;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.function.Consumer;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a session the socket of its connection. Closing that socket is the only way to end a write
+ * to a host that has vanished: the driver's timeouts cover reads, and its abort waits for the
+ * writer of a TLS connection. This class is public because the driver creates it by name.
+ */
+public final class TrackedSockets extends SocketFactory {
+  /** Receives the sockets that the driver opens on the current thread. */
+  static final ScopedValue<Consumer<Socket>> OWNER = ScopedValue.newInstance();
+
+  /** Called by the driver. */
+  public TrackedSockets() {}
+
+  @Override
+  public Socket createSocket() {
+    Socket socket = new Socket();
+    if (OWNER.isBound()) {
+      OWNER.get().accept(socket);
+    }
+    return socket;
+  }
+
+  @Override
+  public Socket createSocket(String host, int port) throws IOException {
+    return createSocket(InetAddress.getByName(host), port);
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port) throws IOException {
+    return createSocket(host, port, null, 0);
+  }
+
+  @Override
+  public Socket createSocket(String host, int port, InetAddress local, int localPort)
+      throws IOException {
+    return createSocket(InetAddress.getByName(host), port, local, localPort);
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port, @Nullable InetAddress local, int localPort)
+      throws IOException {
+    Socket socket = createSocket();
+    socket.bind(new InetSocketAddress(local, localPort));
+    socket.connect(new InetSocketAddress(host, port));
+    return socket;
+  }
+}

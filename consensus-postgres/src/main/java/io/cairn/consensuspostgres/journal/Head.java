@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.journal;
+
+/**
+ * The state of a journal.
+ *
+ * @param index the index of the last entry
+ * @param leader the leader of {@code term}, 0 for none
+ * @param start the index after which the log begins
+ * @param boundary the last index of the closed segment; equal to {@code start} if there is none
+ * @param segmentBytes the size of the batches after {@code boundary}
+ */
+public record Head(
+    long cluster,
+    long epoch,
+    long index,
+    long term,
+    long leader,
+    long start,
+    long boundary,
+    long segmentBytes,
+    StoredSnapshot snapshot) {
+  /** Whether an empty member can recover. Only a journal that is being seeded is incomplete. */
+  public boolean isComplete() {
+    return snapshot.index() >= start;
+  }
+}

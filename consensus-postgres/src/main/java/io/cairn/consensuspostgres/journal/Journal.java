@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.journal;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One member's access to the shared log (J1-J6).
+ *
+ * <p><b>Threads.</b> Any. Stages complete on any thread. <b>Blocking.</b> Never. <b>Failure.</b>
+ * Every stage completes in bounded time, or fails with {@link JournalException}.
+ */
+@ThreadSafe
+public interface Journal extends AutoCloseable {
+  /** The location of the journal, for messages. It contains no password. */
+  String location();
+
+  /**
+   * Creates the journal, unless it exists. Its log begins after {@code index}.
+   *
+   * @param epoch the epoch in which the entries up to {@code index} were written
+   * @return the cluster that the journal belongs to
+   */
+  CompletionStage<Long> create(long cluster, long index, long term, long epoch);
+
+  /** Appends a batch if there is one, records the member's progress, and reads (J2, J4). */
+  CompletionStage<Response> exchange(Request request);
+
+  /** Closes the current segment of the log at the head, unless a closed segment exists. */
+  CompletionStage<Void> rotate();
+
+  /** Drops the closed segment and all older snapshots, if the snapshot covers the segment (J6). */
+  CompletionStage<Void> trim();
+
+  /** Begins to store a snapshot under a new random id, and aborts any other upload. */
+  CompletionStage<Void> beginSnapshot(long id);
+
+  /** Stores a chunk. The numbers begin at 0. */
+  CompletionStage<Void> writeChunk(long id, int number, Bytes data);
+
+  /**
+   * Makes an upload the journal's snapshot. This fails if the upload was aborted, a chunk is
+   * missing, a later snapshot exists, or {@code epoch} is not the current one.
+   */
+  CompletionStage<Void> completeSnapshot(StoredSnapshot snapshot, long epoch);
+
+  /** Reads a chunk. This fails if the snapshot has been dropped. */
+  CompletionStage<Bytes> readChunk(long id, int number);
+
+  /** Closes the connections. Calls in flight fail. */
+  @Override
+  void close();
+}

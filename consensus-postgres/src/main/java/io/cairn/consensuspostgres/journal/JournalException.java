@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.journal;
+
+import java.util.concurrent.CompletionException;
+
+/** A call to the journal failed, and its outcome is unknown (J3). */
+public final class JournalException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** The message tells an operator what happened and what to do. */
+  public JournalException(String message) {
+    super(message);
+  }
+
+  /** Creates a failure with a cause. */
+  public JournalException(String message, Throwable cause) {
+    super(message, cause);
+  }
+
+  /** The message of the failure of a stage, which may be wrapped. */
+  public static String describe(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return cause instanceof JournalException
+        ? String.valueOf(cause.getMessage())
+        : cause.toString();
+  }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.journal;
+
+import io.cairn.spi.store.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's half of an exchange.
+ *
+ * @param sequence increases with each exchange of the process
+ * @param epoch the newest epoch that the member has seen, 0 for none
+ * @param seen the highest index that the member knows to be committed
+ * @param held the index after which the member wants batches
+ * @param bytesMax the response ends with the batch that reaches this size; 0 for no batches
+ */
+public record Request(
+    Sender sender,
+    long sequence,
+    long epoch,
+    long seen,
+    long held,
+    int bytesMax,
+    @Nullable Append append) {
+  /**
+   * One process of a member.
+   *
+   * @param boot how often the member has been started
+   * @param run a random number that distinguishes processes on copies of one data directory
+   */
+  public record Sender(long cluster, long member, long boot, long run) {}
+
+  /**
+   * A batch of {@code count} entries to append.
+   *
+   * @param ifEmpty whether it is appended only to an empty log
+   * @param ifTerm if this is not 0, the batch is appended only in this term, and begins the next
+   * @param leader the leader of the term that the batch begins
+   */
+  public record Append(int count, Bytes data, boolean ifEmpty, long ifTerm, long leader) {}
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.postgres;
+
+import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.consensuspostgres.journal.Request;
+import io.cairn.consensuspostgres.journal.Response;
+import io.cairn.consensuspostgres.journal.Response.Verdict;
+import io.cairn.consensuspostgres.journal.StoredSnapshot;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The content of one database server, and the functions of {@code schema.sql} on it. */
+@OnLane("simulation")
+final class JournalTables {
+  private record MemberRow(
+      Request.Sender sender, long sequence, long held, Response.Receipt receipt) {}
+
+  private final long cluster;
+
+  /** The batches by their last index. */
+  private final TreeMap<Long, Response.Batch> log = new TreeMap<>();
+
+  private final Map<Long, MemberRow> members = new TreeMap<>();
+  private final Map<Long, Long> formerEpochs = new TreeMap<>();
+  private final Map<Long, List<Bytes>> chunks = new TreeMap<>();
+  private long epoch = 1;
+  private long index;
+  private long term = 1;
+  private long leader;
+  private long start;
+  private long boundary;
+  private long segmentBytes;
+  private long upload;
+  private StoredSnapshot snapshot = StoredSnapshot.NONE;
+
+  JournalTables(long cluster) {
+    this.cluster = cluster;
+  }
+
+  JournalTables copy() {
+    JournalTables copy = new JournalTables(cluster);
+    copy.log.putAll(log);
+    copy.members.putAll(members);
+    copy.formerEpochs.putAll(formerEpochs);
+    chunks.forEach((id, stored) -> copy.chunks.put(id, new ArrayList<>(stored)));
+    copy.epoch = epoch;
+    copy.index = index;
+    copy.term = term;
+    copy.leader = leader;
+    copy.start = start;
+    copy.boundary = boundary;
+    copy.segmentBytes = segmentBytes;
+    copy.upload = upload;
+    copy.snapshot = snapshot;
+    return copy;
+  }
+
+  long cluster() {
+    return cluster;
+  }
+
+  void beginEpoch() {
+    formerEpochs.put(epoch++, index);
+    upload = 0;
+  }
+
+  /** Makes an exchange. Without {@code fences}, a late exchange of a process takes effect. */
+  Response exchange(Request request, boolean fences) {
+    Request.Sender sender = request.sender();
+    MemberRow was = members.get(sender.member());
+    boolean continues = was != null && was.sender.equals(sender);
+    if (was != null
+        && was.sender.boot() >= sender.boot()
+        && !(continues && (was.sequence < request.sequence() || !fences))) {
+      return refusal(Verdict.FENCED);
+    }
+    long end =
+        request.epoch() == epoch
+            ? index
+            : request.epoch() == 0 ? 0 : formerEpochs.getOrDefault(request.epoch(), -1L);
+    if (request.seen() > end) {
+      return refusal(Verdict.LOST);
+    }
+    List<Response.Batch> batches = read(request);
+    Response.Receipt receipt = was != null && continues ? was.receipt : Response.Receipt.NONE;
+    Request.Append append = request.append();
+    if (append != null
+        && (index == 0 || !append.ifEmpty())
+        && (append.ifTerm() == 0 || append.ifTerm() == term)) {
+      if (append.ifTerm() != 0) {
+        term++;
+        leader = append.leader();
+      }
+      receipt = new Response.Receipt(request.sequence(), index + 1, term);
+      index += append.count();
+      segmentBytes += append.data().length();
+      log.put(index, new Response.Batch(receipt.first(), term, append.data()));
+    }
+    members.put(
+        sender.member(), new MemberRow(sender, request.sequence(), request.held(), receipt));
+    List<Response.Presence> present =
+        members.values().stream()
+            .map(row ->
+                new Response.Presence(
+                    row.sender.member(), row.sender.run() ^ row.sequence, row.held))
+            .toList();
+    return new Response(Verdict.ACCEPTED, head(), receipt, present, batches);
+  }
+
+  private List<Response.Batch> read(Request request) {
+    List<Response.Batch> batches = new ArrayList<>();
+    long room = request.held() >= start ? request.bytesMax() : 0;
+    for (Response.Batch batch : log.tailMap(request.held(), false).values()) {
+      if (room <= 0) {
+        break;
+      }
+      batches.add(batch);
+      room -= batch.data().length();
+    }
+    return batches;
+  }
+
+  private Response refusal(Verdict verdict) {
+    return new Response(verdict, head(), Response.Receipt.NONE, List.of(), List.of());
+  }
+
+  private Head head() {
+    return new Head(cluster, epoch, index, term, leader, start, boundary, segmentBytes, snapshot);
+  }
+
+  void rotate() {
+    if (boundary == start) {
+      boundary = index;
+      segmentBytes = 0;
+    }
+  }
+
+  void trim() {
+    if (start < boundary && boundary <= snapshot.index()) {
+      start = boundary;
+      log.headMap(start, true).clear();
+      beginSnapshot(0);
+    }
+  }
+
+  void beginSnapshot(long id) {
+    upload = id;
+    chunks.keySet().retainAll(List.of(snapshot.id()));
+  }
+
+  void writeChunk(long id, int number, Bytes data) {
+    List<Bytes> stored = chunks.computeIfAbsent(id, _ -> new ArrayList<>());
+    require(upload == id && stored.size() == number);
+    stored.add(data);
+  }
+
+  void completeSnapshot(StoredSnapshot whole, long itsEpoch) {
+    require(upload == whole.id() && itsEpoch == epoch && whole.index() >= snapshot.index());
+    require(chunks.getOrDefault(upload, List.of()).size() == whole.chunks());
+    snapshot = whole;
+    upload = 0;
+  }
+
+  Bytes readChunk(long id, int number) {
+    List<Bytes> stored = chunks.getOrDefault(id, List.of());
+    require(number < stored.size());
+    return stored.get(number);
+  }
+
+  private static void require(boolean holds) {
+    if (!holds) {
+      throw new JournalException("the snapshot has been aborted or replaced");
+    }
+  }
+}

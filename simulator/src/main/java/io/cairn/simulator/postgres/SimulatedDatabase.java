@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.postgres;
+
+import io.cairn.conformancetests.consensus.SharedSurroundings;
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.consensuspostgres.journal.Request;
+import io.cairn.consensuspostgres.journal.Response;
+import io.cairn.consensuspostgres.journal.StoredSnapshot;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.store.Bytes;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A primary with a synchronous standby.
+ *
+ * <p>While faults are allowed, requests and responses are lost, transactions commit after their
+ * caller has given up, waits for the standby are cancelled, and the standby takes over. The deposed
+ * primary continues to run the statements of connected members, but cannot confirm a commit.
+ */
+@OnLane("simulation")
+final class SimulatedDatabase {
+  private static final int LATENCY_NANOS = 1_000_000;
+  private static final int TIMEOUT_NANOS = 150_000_000;
+
+  /** Violations of the journal's rules, which the kit and the simulator must find. */
+  enum Bug {
+    /** A late exchange takes effect after a later one (J4). */
+    NO_FENCE,
+    /** An exchange without a batch only reads, so a deposed primary responds (J2). */
+    READS_DO_NOT_WRITE,
+    /** A commit whose wait for the standby was cancelled counts as confirmed (J2). */
+    WARNINGS_ARE_IGNORED
+  }
+
+  private enum Fate {
+    CONFIRMED,
+    REQUEST_LOST,
+    RESPONSE_LOST,
+    LATE,
+    WAIT_CANCELLED,
+    FAIL_OVER
+  }
+
+  private final SharedSurroundings surroundings;
+  private final Set<Bug> bugs;
+  private final Rng rng;
+
+  private @Nullable JournalTables primary;
+
+  /** The content of the standby while it lacks commits of the primary. */
+  private @Nullable JournalTables standby;
+
+  SimulatedDatabase(SharedSurroundings surroundings, Set<Bug> bugs) {
+    this.surroundings = surroundings;
+    this.bugs = bugs;
+    this.rng = surroundings.newRng();
+  }
+
+  /** Opens the journal for one process, whose stages complete on {@code lane}. */
+  Journal connect(long cluster, long member, Lane lane) {
+    if (primary == null) {
+      primary = new JournalTables(cluster);
+    }
+    return new Client(member, lane);
+  }
+
+  private JournalTables primary() {
+    return Objects.requireNonNull(primary);
+  }
+
+  private Fate drawFate() {
+    int die = surroundings.hasFaults() ? rng.below(80) : Integer.MAX_VALUE;
+    return die < Fate.values().length ? Fate.values()[die] : Fate.CONFIRMED;
+  }
+
+  private void failOver() {
+    JournalTables promoted = standby != null ? standby : primary().copy();
+    promoted.beginEpoch();
+    primary = promoted;
+    standby = null;
+  }
+
+  private final class Client implements Journal {
+    private final long member;
+    private final Lane lane;
+
+    /** The server of the connection, which changes only after a failure. */
+    private JournalTables server = primary();
+
+    Client(long member, Lane lane) {
+      this.member = member;
+      this.lane = lane;
+    }
+
+    @Override
+    public String location() {
+      return "the simulated database";
+    }
+
+    @Override
+    public CompletionStage<Long> create(long cluster, long index, long term, long epoch) {
+      return call(true, JournalTables::cluster);
+    }
+
+    @Override
+    public CompletionStage<Response> exchange(Request request) {
+      boolean writes = request.append() != null || !bugs.contains(Bug.READS_DO_NOT_WRITE);
+      return call(writes, tables -> tables.exchange(request, !bugs.contains(Bug.NO_FENCE)));
+    }
+
+    @Override
+    public CompletionStage<Void> rotate() {
+      return perform(JournalTables::rotate);
+    }
+
+    @Override
+    public CompletionStage<Void> trim() {
+      return perform(JournalTables::trim);
+    }
+
+    @Override
+    public CompletionStage<Void> beginSnapshot(long id) {
+      return perform(tables -> tables.beginSnapshot(id));
+    }
+
+    @Override
+    public CompletionStage<Void> writeChunk(long id, int number, Bytes data) {
+      return perform(tables -> tables.writeChunk(id, number, data));
+    }
+
+    @Override
+    public CompletionStage<Void> completeSnapshot(StoredSnapshot snapshot, long epoch) {
+      return perform(tables -> tables.completeSnapshot(snapshot, epoch));
+    }
+
+    @Override
+    public CompletionStage<Bytes> readChunk(long id, int number) {
+      return call(false, tables -> tables.readChunk(id, number));
+    }
+
+    @Override
+    public void close() {}
+
+    private CompletionStage<Void> perform(Consumer<JournalTables> statement) {
+      Function<JournalTables, Boolean> run =
+          tables -> {
+            statement.accept(tables);
+            return true;
+          };
+      return call(true, run).thenRun(() -> {});
+    }
+
+    private <T> CompletionStage<T> call(boolean writes, Function<JournalTables, T> statement) {
+      CompletableFuture<T> result = new CompletableFuture<>();
+      JournalTables target = server;
+      Fate fate = surroundings.reaches(member) ? drawFate() : Fate.REQUEST_LOST;
+      if (fate == Fate.REQUEST_LOST || fate == Fate.LATE) {
+        fail(result);
+      }
+      if (fate != Fate.REQUEST_LOST) {
+        surroundings.after(
+            rng.below(fate == Fate.LATE ? 3 * TIMEOUT_NANOS : LATENCY_NANOS),
+            () -> run(target, fate, writes, statement, result));
+      }
+      return result;
+    }
+
+    private <T> void run(
+        JournalTables target,
+        Fate fate,
+        boolean writes,
+        Function<JournalTables, T> statement,
+        CompletableFuture<T> result) {
+      boolean isPrimary = target.equals(primary);
+      boolean isCancelled = fate == Fate.WAIT_CANCELLED || fate == Fate.FAIL_OVER;
+      if (isPrimary && writes) {
+        // A confirmed commit shows that the standby has all earlier ones too.
+        standby = !isCancelled ? null : standby != null ? standby : target.copy();
+      }
+      T response;
+      try {
+        response = statement.apply(target);
+      } catch (JournalException _) {
+        fail(result);
+        return;
+      }
+      if (isPrimary && fate == Fate.FAIL_OVER) {
+        failOver();
+      }
+      boolean isConfirmed =
+          switch (fate) {
+            case CONFIRMED -> isPrimary || !writes;
+            case WAIT_CANCELLED, FAIL_OVER -> bugs.contains(Bug.WARNINGS_ARE_IGNORED);
+            case REQUEST_LOST, RESPONSE_LOST, LATE -> false;
+          };
+      if (isConfirmed) {
+        surroundings.after(
+            rng.below(LATENCY_NANOS), () -> lane.execute(() -> result.complete(response)));
+      } else if (fate != Fate.LATE) {
+        fail(result);
+      }
+    }
+
+    private void fail(CompletableFuture<?> result) {
+      surroundings.after(
+          rng.below(TIMEOUT_NANOS),
+          () -> {
+            server = primary();
+            lane.execute(
+                () -> result.completeExceptionally(new JournalException("no confirmation")));
+          });
+    }
+  }
+}

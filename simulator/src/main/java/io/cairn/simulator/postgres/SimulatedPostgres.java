@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.postgres;
+
+import io.cairn.conformancetests.consensus.ConsensusFixture;
+import io.cairn.conformancetests.consensus.SharedSurroundings;
+import io.cairn.conformancetests.consensus.Surroundings;
+import io.cairn.consensuspostgres.engine.JournalConsensus;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusOptions;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** The PostgreSQL engine with short segments, so that members that were down need a snapshot. */
+public final class SimulatedPostgres implements ConsensusFixture {
+  private static final int SEGMENT_BYTES_MIN = 16 << 10;
+
+  private final Set<SimulatedDatabase.Bug> bugs;
+
+  /** Called by the kit and the simulator. */
+  public SimulatedPostgres() {
+    this(EnumSet.noneOf(SimulatedDatabase.Bug.class));
+  }
+
+  SimulatedPostgres(Set<SimulatedDatabase.Bug> bugs) {
+    this.bugs = bugs;
+  }
+
+  @Override
+  public List<String> capabilities() {
+    return List.of(REPLICATION, SHARED_LOG);
+  }
+
+  @Override
+  public Consensus member(ConsensusOptions options, Surroundings surroundings) {
+    throw new IllegalStateException("members need the database that forCluster creates");
+  }
+
+  @Override
+  public ConsensusFixture forCluster(SharedSurroundings shared) {
+    SimulatedDatabase database = new SimulatedDatabase(shared, bugs);
+    return (options, around) ->
+        new JournalConsensus(
+            options,
+            SEGMENT_BYTES_MIN,
+            database.connect(
+                options.clusterId(), options.memberId(), around.scheduler().lane("postgres")),
+            new JournalConsensus.Environment(
+                around.disk(),
+                around.scheduler(),
+                around.time(),
+                around.rng(),
+                around.events(),
+                around.exit(),
+                around.network()));
+  }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.conformancetests.consensus.ConsensusExamination;
+import io.cairn.conformancetests.report.Outcome;
+import io.cairn.conformancetests.report.Report;
+import org.junit.jupiter.api.Test;
+
+/** The PostgreSQL engine keeps the consensus contract on a simulated database. */
+final class PostgresKitTest {
+  @Test
+  void engineKeepsEveryRuleThatAppliesToASharedLog() {
+    Report report = new ConsensusExamination("postgres", new SimulatedPostgres()).run();
+
+    assertThat(report.conformant()).as(report::toText).isTrue();
+    assertThat(report.resultsWith(Outcome.NOT_APPLICABLE))
+        .extracting(result -> result.rule().id())
+        .containsExactly("C11");
+    assertThat(report.resultsWith(Outcome.PASSED))
+        .as(report::toText)
+        .hasSize(ConsensusExamination.catalogue().rules().size() - 1);
+  }
+}

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A PostgreSQL server on loopback, in a temporary directory. Its database {@code store} belongs to
+ * the role {@code cairn}, which has a password and no privileges. Root runs it as {@code nobody}.
+ */
+public final class PostgresServer implements AutoCloseable {
+  /** The password of the role {@code cairn}. */
+  public static final String PASSWORD = "s3cret/&= word";
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
+
+  private final Path folder = Files.createTempDirectory("cairn-postgres");
+  private final Path data = folder.resolve("data");
+  private final int port = ServerProcess.freePort(InetAddress.getLoopbackAddress());
+  private final ServerProcess server;
+  private final List<ServerProcess> poolers = new ArrayList<>();
+
+  private PostgresServer() throws IOException {
+    giveAway(folder);
+    server =
+        ServerProcess.prepare(
+            command(program("postgres"), "-D", data.toString(), "-p", Integer.toString(port)),
+            port,
+            folder.resolve("postgres.log"));
+  }
+
+  /** Creates and starts a primary. */
+  public static PostgresServer start() throws Exception {
+    PostgresServer created = new PostgresServer();
+    created.run("initdb", "--no-sync", "--no-locale", "-E", "UTF8", "-U", "admin");
+    Files.writeString(
+        created.data.resolve("postgresql.conf"),
+        "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nshared_buffers = 32MB\n",
+        StandardOpenOption.APPEND);
+    created.authenticate("host store cairn 127.0.0.1/32 scram-sha-256");
+    created.restart();
+    created.execute("postgres", "CREATE ROLE cairn LOGIN PASSWORD '" + PASSWORD + "'");
+    created.execute("postgres", "CREATE DATABASE store OWNER cairn");
+    return created;
+  }
+
+  /** Creates and starts a standby of this server. */
+  public PostgresServer startStandby(boolean synchronous) throws Exception {
+    PostgresServer standby = new PostgresServer();
+    standby.run(
+        "pg_basebackup",
+        "-R",
+        "--no-sync",
+        "-c",
+        "fast",
+        "-d",
+        "postgresql://admin@" + address() + "?application_name=replica");
+    standby.restart();
+    if (synchronous) {
+      set("synchronous_standby_names", "replica");
+    }
+    await(
+        "SELECT count(*) = 1 FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = '%s'"
+            .formatted(synchronous ? "sync" : "async"));
+    return standby;
+  }
+
+  /** Starts PgBouncer in transaction mode in front of this server, and returns its address. */
+  public String startPooler() throws Exception {
+    int poolerPort = ServerProcess.freePort(InetAddress.getLoopbackAddress());
+    Path users = writeFile("users.txt", "\"cairn\" \"" + PASSWORD + "\"\n");
+    String settings =
+        """
+        [databases]
+        store = host=127.0.0.1 port=%d
+        [pgbouncer]
+        listen_addr = 127.0.0.1
+        listen_port = %d
+        unix_socket_dir =
+        pool_mode = transaction
+        default_pool_size = 2
+        auth_type = scram-sha-256
+        auth_file = %s
+        """
+            .formatted(port, poolerPort, users);
+    ServerProcess pooler =
+        ServerProcess.prepare(
+            command("/usr/sbin/pgbouncer", writeFile("pgbouncer.ini", settings).toString()),
+            poolerPort,
+            folder.resolve("pgbouncer.log"));
+    poolers.add(pooler);
+    pooler.launch();
+    Eventually.holds("PgBouncer", PATIENCE, () -> pooler.log().contains("listening on"));
+    return "127.0.0.1:" + poolerPort;
+  }
+
+  /** Its host and port. */
+  public String address() {
+    return "127.0.0.1:" + port;
+  }
+
+  /** The URL of the database {@code store} at some addresses, without the password. */
+  public static String url(String... addresses) {
+    return "postgresql://cairn@" + String.join(",", addresses) + "/store";
+  }
+
+  /** A file with the password. */
+  public Path passwordFile() throws IOException {
+    return writeFile("password", PASSWORD + "\n");
+  }
+
+  /** Writes a file that only the server's user can read. */
+  Path writeFile(String name, String content) throws IOException {
+    Path file = Files.writeString(folder.resolve(name), content);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    giveAway(file);
+    return file;
+  }
+
+  /**
+   * Replaces the rule for the role {@code cairn}. It applies from the next start or {@link #set}.
+   */
+  void authenticate(String rule) throws IOException {
+    Files.writeString(
+        data.resolve("pg_hba.conf"),
+        "host all,replication admin 127.0.0.1/32 trust\n" + rule + "\n");
+  }
+
+  /** Changes a setting, and waits until new sessions have it. */
+  public void set(String name, String value) throws Exception {
+    execute("postgres", "ALTER SYSTEM SET " + name + " = '" + value + "'");
+    await("SELECT pg_reload_conf()");
+    await("SELECT current_setting('" + name + "') = '" + value + "'");
+  }
+
+  /** Makes a standby a primary. The former primary continues to run. */
+  public void promote() throws Exception {
+    await("SELECT pg_promote()");
+  }
+
+  /** Runs a statement in the database {@code store} as a superuser. */
+  public void execute(String statement) throws SQLException {
+    execute("store", statement);
+  }
+
+  private void execute(String database, String text) throws SQLException {
+    try (Connection connection = connect(database);
+        Statement statement = connection.createStatement()) {
+      statement.execute(text);
+    }
+  }
+
+  /** The first value of a query in the database {@code store}. */
+  public String query(String text) throws SQLException {
+    return query("store", text);
+  }
+
+  private String query(String database, String text) throws SQLException {
+    try (Connection connection = connect(database);
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(text)) {
+      return row.next() ? String.valueOf(row.getString(1)) : "";
+    }
+  }
+
+  /** Repeats a query until it returns true. */
+  void await(String condition) throws Exception {
+    Eventually.holds(condition, PATIENCE, () -> query("postgres", condition).equals("t"));
+  }
+
+  /** A superuser's connection. */
+  Connection connect(String database) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + address() + "/" + database + "?sslmode=disable", "admin", "");
+  }
+
+  /** Ends all processes of the server without a checkpoint. */
+  public void crash() throws Exception {
+    server.signal("QUIT");
+    var _ = server.awaitEnd(PATIENCE.toSeconds());
+  }
+
+  /** Starts the server, and waits until it accepts connections. */
+  public void restart() throws Exception {
+    server.launch();
+    await("SELECT true");
+  }
+
+  @Override
+  public void close() throws IOException {
+    poolers.forEach(ServerProcess::close);
+    try {
+      if (server.isRunning()) {
+        crash();
+      }
+    } catch (Exception e) {
+      server.close();
+      throw new IOException("PostgreSQL did not stop", e);
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private void run(String tool, String... arguments) throws Exception {
+    List<String> command = command(program(tool), "-D", data.toString());
+    command.addAll(List.of(arguments));
+    ServerProcess.Ended ended = ServerProcess.run(folder, Map.of(), command);
+    assertThat(ended.exitCode()).as("%s: %s", tool, ended.lines()).isZero();
+  }
+
+  private static List<String> command(String... words) {
+    List<String> command = new ArrayList<>();
+    if (IS_ROOT) {
+      command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
+    }
+    command.addAll(List.of(words));
+    return command;
+  }
+
+  /** A program of the newest version that Debian's packages have installed. */
+  private static String program(String name) throws IOException {
+    try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
+      return versions
+          .map(version -> version.resolve("bin/" + name))
+          .filter(Files::isExecutable)
+          .max(Comparator.naturalOrder())
+          .orElseThrow(() -> new AssertionError("this test needs the package postgresql"))
+          .toString();
+    }
+  }
+
+  private static void giveAway(Path file) throws IOException {
+    if (IS_ROOT) {
+      Files.setOwner(
+          file,
+          file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+    }
+  }
+}
