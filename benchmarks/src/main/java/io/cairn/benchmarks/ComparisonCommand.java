@@ -67,6 +67,12 @@ final class ComparisonCommand implements Callable<Integer> {
       description = "Measure Cairn on each backend, relative to the first.")
   List<String> backends = List.of();
 
+  @Option(
+      names = "--postgres",
+      paramLabel = "URL",
+      description = "Keep Cairn's log in this database; needs psql and pgbench.")
+  @Nullable String postgresUrl;
+
   @Option(names = "--members", paramLabel = "N", description = "Members of each server (1).")
   int members = 1;
 
@@ -152,6 +158,12 @@ final class ComparisonCommand implements Callable<Integer> {
     circumstances.put("Cairn", cairn.version());
     circumstances.put("etcd", etcd.version());
     circumstances.put("Load of the machine before", Machine.load());
+    if (postgresUrl != null) {
+      PostgresLog database = new PostgresLog(postgresUrl);
+      cairn = database.under(cairn);
+      circumstances.put(
+          "Single-row commits of pgbench", database.singleRowCommits((int) Math.ceil(seconds)));
+    }
     List<Contender> cairns = backends.isEmpty() ? List.of(cairn) : onEach(cairn, backends);
     Comparison comparison = new Comparison(etcd, cairns, settings);
     comparison.run(rows, rounds, startRounds);

@@ -32,6 +32,7 @@ final class MemberProcess {
   private final Contender contender;
   private final String name;
   private final Path folder;
+  private final String schema;
   private final boolean slowSync;
   private final InetSocketAddress endpoint;
   private final String peerUrl;
@@ -43,6 +44,7 @@ final class MemberProcess {
     this.contender = contender;
     this.name = name;
     this.folder = Files.createDirectory(parent.resolve(name));
+    this.schema = PostgresLog.schemaOf(parent);
     this.slowSync = slowSync;
     try (ServerSocket client = new ServerSocket(0, 1, LOOPBACK);
         ServerSocket peer = new ServerSocket(0, 1, LOOPBACK)) {
@@ -137,6 +139,9 @@ final class MemberProcess {
     command.addAll(List.of("--initial-cluster", cluster));
     command.addAll(List.of("--initial-cluster-state", existing ? "existing" : "new"));
     command.addAll(List.of("--quota-backend-bytes", "8589934592", "--log-level", "error"));
+    if (PostgresLog.of(contender).isPresent()) {
+      command.addAll(List.of("--postgres-schema", schema));
+    }
     command.addAll(contender.arguments());
     return command;
   }

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -336,6 +337,10 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private void delete() throws IOException {
+    Optional<PostgresLog> database = PostgresLog.of(contender);
+    if (database.isPresent()) {
+      database.get().drop(PostgresLog.schemaOf(folder));
+    }
     List<Path> all;
     try (Stream<Path> paths = Files.walk(folder)) {
       all = paths.sorted(Comparator.reverseOrder()).toList();

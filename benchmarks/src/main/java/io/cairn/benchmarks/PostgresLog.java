@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.benchmarks;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The database of a contender that runs with {@code --consensus postgres}. Each server gets its own
+ * schema. This class needs the programs {@code psql} and {@code pgbench}.
+ */
+record PostgresLog(String url) {
+  private static final String URL_FLAG = "--postgres-url";
+  private static final Pattern RATE = Pattern.compile("tps = (\\d+)");
+
+  /** The database that a contender's flags name, if any. */
+  static Optional<PostgresLog> of(Contender contender) {
+    int at = contender.arguments().indexOf(URL_FLAG);
+    return at < 0
+        ? Optional.empty()
+        : Optional.of(new PostgresLog(contender.arguments().get(at + 1)));
+  }
+
+  /** The contender with its log in this database. */
+  Contender under(Contender cairn) {
+    List<String> arguments = new ArrayList<>(cairn.arguments());
+    arguments.addAll(List.of("--consensus", "postgres", URL_FLAG, url));
+    return new Contender(cairn.name(), cairn.program(), List.copyOf(arguments));
+  }
+
+  /** The schema of the server whose data is in a temporary directory. */
+  static String schemaOf(Path directory) {
+    return "comparison_" + String.valueOf(directory.getFileName()).replaceAll("\\D", "");
+  }
+
+  void drop(String schema) throws IOException {
+    execute("DROP SCHEMA IF EXISTS " + schema + " CASCADE");
+  }
+
+  /** Measures commits of one row each, which limit any design with a commit per write. */
+  String singleRowCommits(int seconds) throws IOException {
+    String schema = "comparison_" + ProcessHandle.current().pid();
+    execute("CREATE SCHEMA " + schema + " CREATE TABLE kv (id bigserial PRIMARY KEY, value text)");
+    try {
+      String insert = "INSERT INTO " + schema + ".kv (value) VALUES (repeat('x', 256));\n";
+      List<String> rates = new ArrayList<>();
+      for (int clients : List.of(1, 64)) {
+        String output =
+            run(insert, "pgbench", "-n", "-Mprepared", "-f-", "-c" + clients, "-T" + seconds, url);
+        Matcher rate = RATE.matcher(output);
+        if (!rate.find()) {
+          throw new IOException("pgbench reported no rate: " + output);
+        }
+        rates.add(rate.group(1) + "/s with " + clients + " in flight");
+      }
+      return String.join(", ", rates);
+    } finally {
+      drop(schema);
+    }
+  }
+
+  private void execute(String statement) throws IOException {
+    var _ = run("", "psql", "-X", "-w", "-c", statement, url);
+  }
+
+  private static String run(String input, String... command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(input.getBytes(StandardCharsets.UTF_8));
+    }
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException(command[0] + " failed: " + output.strip());
+    }
+    return output;
+  }
+}
