@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.RequestHeaders;
+import io.cairn.apigrpc.call.StatusMapping;
 import io.cairn.http2.Endpoint;
 import io.cairn.http2.HeaderBlock;
 import io.cairn.http2.HeaderField;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.LoopQueue;
 import io.cairn.grpctls.UnixSocket;
 import io.cairn.spi.tls.ListenAddress;
 import io.netty.channel.EventLoopGroup;

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.MethodTable;
+import io.cairn.apigrpc.call.RequestMetadata;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.memory.RequestMemoryLimiter;
+import io.cairn.apigrpc.service.GatewayWatchCall;
+import io.cairn.apigrpc.service.ServiceBuilder;
 import io.cairn.apigrpc.wire.KvRequests;
 import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
@@ -84,7 +91,7 @@ public final class GatewayServices {
 
   /**
    * The method with this full name, such as {@code etcdserverpb.KV/Put}; null if not served. Its
-   * calls have to be {@link PartedResponseClient}s.
+   * calls have to be {@code PartedResponseClient}s.
    */
   public @Nullable ServerMethodDefinition<Bytes, Reply> method(String fullName) {
     return methods.find("/" + fullName);
@@ -145,7 +152,7 @@ public final class GatewayServices {
    * Begins a call on the event loop of its connection. The listener receives the request messages
    * that {@code call} requests, then the end of the requests, and finally {@code onComplete} when
    * the response has been written, or {@code onCancel} if the connection was closed first. If
-   * {@code call} is a {@link ResponseClient}, it is cut off when it does not read a large response
+   * {@code call} is a {@code ResponseClient}, it is cut off when it does not read a large response
    * whose memory other calls need.
    */
   public static ServerCall.Listener<Bytes> begin(

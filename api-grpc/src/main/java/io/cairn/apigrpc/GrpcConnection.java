@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.CallDeadlines;
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.GrpcStream;
+import io.cairn.apigrpc.call.MethodTable;
+import io.cairn.apigrpc.call.RequestHeaders;
+import io.cairn.apigrpc.call.RequestMetadata;
+import io.cairn.apigrpc.call.StatusMapping;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.grpctls.TlsGate;
 import io.cairn.http2.ConnectionMemory;
@@ -22,7 +29,7 @@ import java.util.List;
 
 /** The connection of a gRPC client: begins a call for each HTTP/2 stream. */
 @OnLane("event loop of the connection")
-final class GrpcConnection implements Endpoint.Server {
+public final class GrpcConnection implements Endpoint.Server {
   private static final HeaderBlock NO_MEMORY =
       GrpcHeaders.trailersOnly(StatusMapping.of(new Reason.ClientMemoryExhausted()));
 
@@ -31,7 +38,7 @@ final class GrpcConnection implements Endpoint.Server {
   private final CallDeadlines deadlines;
   private final Attributes attributes;
 
-  GrpcConnection(Channel channel, MethodTable methods, CallEnvironment environment) {
+  public GrpcConnection(Channel channel, MethodTable methods, CallEnvironment environment) {
     this.methods = methods;
     this.environment = environment;
     this.deadlines = new CallDeadlines(channel.eventLoop());

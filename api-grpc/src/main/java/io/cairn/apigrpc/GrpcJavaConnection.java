@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.BridgedCall;
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.call.RequestMetadata;
+import io.cairn.apigrpc.call.ResponseClient;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.memory.RequestMemoryLimiter;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.grpctls.TlsGate;
 import io.cairn.http2.ConnectionMemory;
@@ -252,7 +259,7 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
       }
 
       @Override
-      void onRequest(Bytes message) {
+      public void onRequest(Bytes message) {
         EventLoopCall service = service();
         if (isCompressed && message.length() > environment.messageBytesMax() && service != null) {
           service.close(StatusMapping.inflatedMessageTooLarge(environment.messageBytesMax()));

@@ -3,6 +3,9 @@ package io.cairn.apigrpc;
 
 import static io.cairn.apigrpc.ClientListener.once;
 
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.service.MessageMarshallers;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.http2.Http2Handler;
 import io.cairn.spi.store.Bytes;

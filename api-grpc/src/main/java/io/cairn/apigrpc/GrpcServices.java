@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.BridgedCall;
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.LoopQueue;
+import io.cairn.apigrpc.call.RequestMetadata;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.service.EtcdServices;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
@@ -66,8 +72,7 @@ public final class GrpcServices implements AutoCloseable {
   GrpcServices(StoreService store, EventLog log, long clientBytes) {
     GrpcSettings settings = GrpcSettings.standard();
     this.memory = new ClientMemory(clientBytes, System::nanoTime, log);
-    this.environment =
-        CallEnvironment.of(log, settings, Integer.MAX_VALUE, false, RequestTracer.OFF);
+    this.environment = settings.environment(log, Integer.MAX_VALUE, false, RequestTracer.OFF);
     this.threads =
         new DefaultEventExecutorGroup(
             settings.eventLoops(), new DefaultThreadFactory("grpc-services", true));
@@ -136,7 +141,7 @@ public final class GrpcServices implements AutoCloseable {
     BridgedCall bridged =
         new BridgedCall(call, account) {
           @Override
-          void onEnd() {
+          public void onEnd() {
             account.close();
             forget(this);
           }

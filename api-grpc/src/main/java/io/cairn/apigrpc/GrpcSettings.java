@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.memory.RequestMemoryLimiter;
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
+import io.cairn.apigrpc.memory.WatchMemoryLimiter;
+import io.cairn.apigrpc.metrics.CallMetrics;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.spi.transport.TransportOptions;
+import io.netty.util.concurrent.Ticker;
+
 /**
  * The settings of the gRPC transport, in addition to those of every transport.
  *
@@ -51,5 +61,18 @@ public record GrpcSettings(
       throw new IllegalArgumentException(
           "expected at least a millisecond for stalled clients, not '" + stalledMillis + "'");
     }
+  }
+
+  /** The environment of a transport whose store accepts requests of {@code storeBytesMax}. */
+  CallEnvironment environment(
+      EventLog log, int storeBytesMax, boolean measuresDurations, RequestTracer tracer) {
+    return new CallEnvironment(
+        log,
+        (int) Math.min((long) storeBytesMax + TransportOptions.FRAMING_BYTES, 1 << 30),
+        new RequestMemoryLimiter(requestBytesMax(), stalledMillis()),
+        new ResponseMemoryLimiter(responseBytesMax(), stalledMillis()),
+        new WatchMemoryLimiter(responseBytesMax(), Ticker.systemTicker()),
+        new CallMetrics(measuresDurations),
+        tracer);
   }
 }

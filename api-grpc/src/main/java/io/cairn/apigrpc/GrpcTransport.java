@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.RequestReader;
+import io.cairn.apigrpc.service.EtcdServices;
 import io.cairn.grpctls.ServerSockets;
 import io.cairn.grpctls.TlsGate;
 import io.cairn.http2.Http2Handler;
@@ -155,8 +158,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
             .anyMatch(each -> each.security().offersTls());
     TlsGate gate = new TlsGate("client", isSecured ? openTls() : null, log);
     CallEnvironment environment =
-        CallEnvironment.of(
-            log, settings, options.requestBytesMax(), options.measuresDurations(), tracer);
+        settings.environment(log, options.requestBytesMax(), options.measuresDurations(), tracer);
     EventLoops loops = EventLoops.start(settings);
     ServerSockets sockets = new ServerSockets(loops.acceptors().next());
     ClientListener listener =

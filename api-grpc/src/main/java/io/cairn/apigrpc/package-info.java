@@ -5,14 +5,18 @@
  * <p>A call runs on the event loop of its connection: it is decoded there, passed to the store, and
  * its response is written there. The store completes requests on its own lanes; their results are
  * queued for the loop, which is woken once for all that arrive together ({@link
- * io.cairn.apigrpc.LoopQueue}). Nothing here blocks, and the store makes every check.
+ * io.cairn.apigrpc.call.LoopQueue}). Nothing here blocks, and the store makes every check.
  *
  * <p>It must never know a kernel, a storage engine or a consensus engine. Only {@link
- * io.cairn.apigrpc.StatusMapping} knows error messages and codes.
+ * io.cairn.apigrpc.call.StatusMapping} knows error messages and codes.
+ *
+ * <p>This package has the listeners and connections. {@code call} has the life of one call, {@code
+ * service} the methods of the API, {@code wire} their encoding, {@code memory} the limits, and
+ * {@code metrics} the counters.
  *
  * <p>Start reading at {@link io.cairn.apigrpc.GrpcTransport}, then {@link
- * io.cairn.apigrpc.GrpcConnection} and {@link io.cairn.apigrpc.UnaryCall} for the path of one
- * request.
+ * io.cairn.apigrpc.GrpcConnection} and {@link io.cairn.apigrpc.service.UnaryCall} for the path of
+ * one request.
  */
 @NullMarked
 package io.cairn.apigrpc;

@@ -3,6 +3,7 @@ package io.cairn.apigrpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.apigrpc.call.LoopQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Netty's frames to a connection without a socket, in virtual time. */
-final class EmbeddedClient implements AutoCloseable {
+public final class EmbeddedClient implements AutoCloseable {
   private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
   private final EmbeddedChannel server = new EmbeddedChannel();
   private final EmbeddedChannel client = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
@@ -36,7 +37,7 @@ final class EmbeddedClient implements AutoCloseable {
 
   private final LoopQueue queue = new LoopQueue(server.eventLoop());
 
-  EmbeddedClient(Function<Channel, ChannelHandler> handler) {
+  public EmbeddedClient(Function<Channel, ChannelHandler> handler) {
     server.freezeTime();
     server.config().setAllocator(allocator);
     server.pipeline().addLast(handler.apply(server));
@@ -44,21 +45,21 @@ final class EmbeddedClient implements AutoCloseable {
     transmit(writer.writeSettings(context, new Http2Settings(), client.newPromise()));
   }
 
-  void headers(int stream, Http2Headers headers) {
+  public void headers(int stream, Http2Headers headers) {
     transmit(writer.writeHeaders(context, stream, headers, 0, false, client.newPromise()));
   }
 
-  void data(int stream, byte[] data, boolean isLast) {
+  public void data(int stream, byte[] data, boolean isLast) {
     transmit(
         writer.writeData(
             context, stream, Unpooled.wrappedBuffer(data), 0, isLast, client.newPromise()));
   }
 
-  void cancel(int stream) {
+  public void cancel(int stream) {
     transmit(writer.writeRstStream(context, stream, Http2Error.CANCEL.code(), client.newPromise()));
   }
 
-  void passMillis(long millis) {
+  public void passMillis(long millis) {
     server.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
     server.runPendingTasks();
   }

@@ -3,6 +3,14 @@ package io.cairn.apigrpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.MethodTable;
+import io.cairn.apigrpc.call.RequestReader;
+import io.cairn.apigrpc.memory.RequestMemoryLimiter;
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
+import io.cairn.apigrpc.memory.WatchMemoryLimiter;
+import io.cairn.apigrpc.metrics.CallMetrics;
+import io.cairn.apigrpc.service.ServiceBuilder;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.http2.Http2Handler;
 import io.cairn.http2.Http2Options;

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * One call on a connection of its own, frame by frame: shows what gRPC's clients hide, such as how
  * much the server permits to send.
  */
-final class RawStream implements AutoCloseable {
+public final class RawStream implements AutoCloseable {
   private static final int STREAM = 1;
   private static final int FRAME_BYTES_MAX = 16_384;
   private static final int DATA = 0;
@@ -34,7 +34,7 @@ final class RawStream implements AutoCloseable {
   private long window;
 
   /** Begins a call of the method {@code path}. */
-  RawStream(InetSocketAddress address, String path) throws IOException {
+  public RawStream(InetSocketAddress address, String path) throws IOException {
     socket = new Socket(address.getAddress(), address.getPort());
     socket.setSoTimeout(10_000);
     out = new DataOutputStream(socket.getOutputStream());
@@ -66,7 +66,7 @@ final class RawStream implements AutoCloseable {
   }
 
   /** Sends data as the server permits it. */
-  void send(byte[] data) throws IOException {
+  public void send(byte[] data) throws IOException {
     int sent = 0;
     while (sent < data.length) {
       int permitted = (int) Math.min(Math.min(window, connectionWindow), FRAME_BYTES_MAX);
@@ -95,7 +95,7 @@ final class RawStream implements AutoCloseable {
   }
 
   /** How much the call may send now. */
-  long window() throws IOException {
+  public long window() throws IOException {
     write(PING, 0, 0, new byte[8]);
     while (read() != PING) {
       // The server answers in order.
@@ -104,7 +104,7 @@ final class RawStream implements AutoCloseable {
   }
 
   /** Reads until the server permits to send more than before. */
-  void awaitLargerWindow() throws IOException {
+  public void awaitLargerWindow() throws IOException {
     long before = window;
     while (window <= before) {
       var _ = read();

@@ -53,23 +53,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Results are stages, so that a test decides when and on which thread they complete.
  */
-final class ScriptedStore implements StoreService {
+public final class ScriptedStore implements StoreService {
 
-  static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
+  public static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
 
   /** A request as it reached the store. */
-  record Asked(Caller caller, Object request) {}
+  public record Asked(Caller caller, Object request) {}
 
-  final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
-  final BlockingQueue<ScriptedWatch> watches = new LinkedBlockingQueue<>();
+  public final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+  public final BlockingQueue<ScriptedWatch> watches = new LinkedBlockingQueue<>();
 
   volatile BiFunction<Caller, RangeRequest, CompletionStage<RangeResult>> range =
       (caller, request) -> done(new RangeResult(HEADER, List.of(), false, 0));
 
   /** If set, replaces the result of {@link #range}. */
-  volatile @Nullable BiFunction<Caller, RangeRequest, CompletionStage<LongRangeResult>> longRange;
+  public volatile @Nullable BiFunction<Caller, RangeRequest, CompletionStage<LongRangeResult>>
+      longRange;
 
-  volatile BiFunction<Caller, PutRequest, CompletionStage<PutResult>> put =
+  public volatile BiFunction<Caller, PutRequest, CompletionStage<PutResult>> put =
       (caller, request) -> done(new PutResult(HEADER, null));
   volatile BiFunction<Caller, Long, CompletionStage<LeaseService.KeptAlive>> keepAlive =
       (caller, id) -> done(new LeaseService.KeptAlive(HEADER, id, 60));
@@ -108,7 +109,7 @@ final class ScriptedStore implements StoreService {
   }
 
   /** The next watch stream that was opened. */
-  ScriptedWatch nextWatch() throws InterruptedException {
+  public ScriptedWatch nextWatch() throws InterruptedException {
     ScriptedWatch next = watches.poll(10, TimeUnit.SECONDS);
     if (next == null) {
       throw new AssertionError("no watch stream was opened");
@@ -199,19 +200,19 @@ final class ScriptedStore implements StoreService {
   }
 
   /** A watch stream with the messages that a test adds. */
-  static final class ScriptedWatch implements WatchStream {
+  public static final class ScriptedWatch implements WatchStream {
     final Caller caller;
     final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
     final Queue<WatchMessage> messages = new java.util.concurrent.ConcurrentLinkedQueue<>();
-    final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    public final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     final List<String> threads = new ArrayList<>();
     private final Runnable wake;
 
     /** Whether it offers to read events again. */
-    volatile boolean readsAgain;
+    public volatile boolean readsAgain;
 
     /** Thrown when a message is requested. */
-    volatile @Nullable Error error;
+    public volatile @Nullable Error error;
 
     private volatile List<Bytes> latest = List.of();
 
@@ -220,12 +221,12 @@ final class ScriptedStore implements StoreService {
       this.wake = wake;
     }
 
-    void say(WatchMessage message) {
+    public void say(WatchMessage message) {
       messages.add(message);
       wake.run();
     }
 
-    Object nextRequest() throws InterruptedException {
+    public Object nextRequest() throws InterruptedException {
       Object request = requests.poll(10, TimeUnit.SECONDS);
       if (request == null) {
         throw new AssertionError("no request on the watch stream");

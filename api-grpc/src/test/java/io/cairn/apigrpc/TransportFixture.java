@@ -27,7 +27,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
 /** A transport on a free port of the loopback address, and a client of it. */
-final class TransportFixture implements AutoCloseable {
+public final class TransportFixture implements AutoCloseable {
 
   private final CopyOnWriteArrayList<String> logged = new CopyOnWriteArrayList<>();
 
@@ -53,10 +53,10 @@ final class TransportFixture implements AutoCloseable {
   private @Nullable Client client;
 
   /** A client's connection. */
-  static final class Client implements AutoCloseable {
+  public static final class Client implements AutoCloseable {
     private final ManagedChannel channel;
 
-    Client(InetSocketAddress address) {
+    public Client(InetSocketAddress address) {
       channel =
           NettyChannelBuilder.forAddress(address)
               .usePlaintext()
@@ -64,7 +64,7 @@ final class TransportFixture implements AutoCloseable {
               .build();
     }
 
-    ManagedChannel channel() {
+    public ManagedChannel channel() {
       return channel;
     }
 
@@ -74,20 +74,20 @@ final class TransportFixture implements AutoCloseable {
     }
   }
 
-  TransportFixture() {
+  public TransportFixture() {
     this(Http2Server.BUILT_IN);
   }
 
-  TransportFixture(Http2Server server) {
+  public TransportFixture(Http2Server server) {
     this(server, 256 << 20);
   }
 
-  TransportFixture(long clientBytes) {
+  public TransportFixture(long clientBytes) {
     this(Http2Server.BUILT_IN, clientBytes);
   }
 
   /** A transport whose clients may hold {@code clientBytes}. */
-  TransportFixture(Http2Server server, long clientBytes) {
+  public TransportFixture(Http2Server server, long clientBytes) {
     memory = new ClientMemory(clientBytes, memoryNanos::get, log);
     transport =
         new GrpcTransport(
@@ -111,11 +111,11 @@ final class TransportFixture implements AutoCloseable {
     return transport;
   }
 
-  EventLog log() {
+  public EventLog log() {
     return log;
   }
 
-  List<String> logged() {
+  public List<String> logged() {
     return logged;
   }
 

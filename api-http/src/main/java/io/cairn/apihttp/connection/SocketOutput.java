@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp.connection;
 
-import io.cairn.apigrpc.ResponseClient;
+import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp.exchange;
 
-import io.cairn.apigrpc.GrpcTimeout;
+import io.cairn.apigrpc.call.GrpcTimeout;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;

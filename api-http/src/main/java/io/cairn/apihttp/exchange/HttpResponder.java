@@ -5,7 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.apigrpc.GatewayServices;
-import io.cairn.apigrpc.ResponseClient;
+import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp.exchange;
 
-import io.cairn.apigrpc.ResponseClient;
+import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.spi.environment.OnLane;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaders;

@@ -3,7 +3,7 @@ package io.cairn.apihttp.gateway;
 
 import com.google.protobuf.Message;
 import io.cairn.apigrpc.GatewayServices;
-import io.cairn.apigrpc.PartedResponseClient;
+import io.cairn.apigrpc.call.PartedResponseClient;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.apihttp.exchange.ApiError;
 import io.cairn.apihttp.exchange.BodyMemory;

@@ -4,7 +4,7 @@ package io.cairn.apihttp.keys;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.cairn.apigrpc.GatewayServices;
-import io.cairn.apigrpc.ResponseClient;
+import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.apihttp.exchange.ApiError;
 import io.cairn.apihttp.exchange.GatewayHeaders;

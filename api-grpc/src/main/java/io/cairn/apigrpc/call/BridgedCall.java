@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.call;
+
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a call of grpc-java to an {@link EventLoopCall}, and charges its unsent responses.
+ *
+ * <p>grpc-java buffers any number of messages. It reports only whether the buffered bytes are below
+ * a threshold. This class sets that threshold to one byte, so that it learns when the buffer is
+ * empty, and counts the bytes that it has added since then.
+ */
+@OnLane("event loop of the call")
+public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlines.Timed {
+  /** At this many unsent bytes, a stream stops sending responses and reading requests. */
+  private static final int UNSENT_BYTES_MAX = 32 << 10;
+
+  /** The memory for the objects of a buffered message. */
+  private static final int MESSAGE_BYTES = 256;
+
+  private final ServerCall<Bytes, Reply> call;
+  private final Attributes attributes;
+  private final MemoryAccount account;
+  private final MemoryCharge unsent;
+  private final @Nullable Deadline deadline = Context.current().getDeadline();
+
+  private Listener<Bytes> service = new Listener<>() {};
+  private long unsentBytes;
+  private int deferredRequests;
+  private boolean isClosed;
+
+  /** Wraps {@code call} on the thread on which grpc-java starts it. */
+  public BridgedCall(ServerCall<Bytes, Reply> call, MemoryAccount account) {
+    this.call = call;
+    this.account = account;
+    this.unsent = account.newCharge();
+    this.attributes = call.getAttributes().toBuilder().set(RequestMetadata.MEMORY, account).build();
+    call.setOnReadyThreshold(1);
+  }
+
+  /** Starts the service on {@code loop}, and returns the listener for grpc-java. */
+  public final Listener<Bytes> start(
+      ServerCallHandler<Bytes, Reply> handler,
+      Metadata headers,
+      CallEnvironment environment,
+      Executor loop) {
+    loop.execute(() -> {
+      try {
+        service = handler.startCall(this, headers);
+      } catch (RuntimeException | Error e) {
+        close(environment.statusOf(e), new Metadata());
+      }
+    });
+    return new Events(loop);
+  }
+
+  /** Ends the call, and stops its work in the store without waiting for the client. */
+  public final void abort(Reason reason) {
+    if (service instanceof EventLoopCall running) {
+      running.fail(new StoreException(reason));
+    }
+    service.onCancel();
+  }
+
+  /** The call of the service; null if the call was refused at its start. */
+  public final @Nullable EventLoopCall service() {
+    return service instanceof EventLoopCall running ? running : null;
+  }
+
+  /** Called before each request is passed to the service. */
+  public void onRequest(Bytes message) {
+    // Only a subclass that sees the frames of the call has buffered requests to release.
+  }
+
+  /** Called when grpc-java holds no more memory for the call. */
+  public void onEnd() {
+    unsent.close();
+  }
+
+  @Override
+  public final void request(int count) {
+    if (unsentBytes < UNSENT_BYTES_MAX) {
+      call.request(count);
+    } else {
+      deferredRequests += count;
+    }
+  }
+
+  @Override
+  public final void sendHeaders(Metadata headers) {
+    call.sendHeaders(headers);
+  }
+
+  @Override
+  public final void sendMessage(Reply message) {
+    if (account.isEvicted()) {
+      throw new StoreException(new Reason.ClientMemoryExhausted());
+    }
+    MethodDescriptor.MethodType type = getMethodDescriptor().getType();
+    // Large responses have a reservation of their own, except for those of a watch.
+    unsentBytes +=
+        MESSAGE_BYTES
+            + (type.clientSendsOneMessage()
+                ? Math.min(message.size(), ResponseMemoryLimiter.SMALL_BYTES)
+                : message.size());
+    unsent.set(unsentBytes);
+    call.sendMessage(message);
+    if (!type.serverSendsOneMessage()) {
+      var _ = releaseIfSent();
+    }
+  }
+
+  private boolean releaseIfSent() {
+    boolean isSent = call.isReady();
+    if (isSent) {
+      unsentBytes = 0;
+      unsent.close();
+    }
+    return isSent;
+  }
+
+  @Override
+  public final void close(Status status, Metadata trailers) {
+    if (!isClosed) {
+      isClosed = true;
+      call.close(status, trailers);
+    }
+  }
+
+  @Override
+  public final boolean isReady() {
+    return !isClosed && unsentBytes < UNSENT_BYTES_MAX;
+  }
+
+  @Override
+  public final boolean isCancelled() {
+    return call.isCancelled();
+  }
+
+  @Override
+  public final long remainingNanos() {
+    return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public final Attributes getAttributes() {
+    return attributes;
+  }
+
+  @Override
+  public final MethodDescriptor<Bytes, Reply> getMethodDescriptor() {
+    return call.getMethodDescriptor();
+  }
+
+  /** Receives the events of grpc-java on its threads, and handles them on the loop. */
+  private final class Events extends Listener<Bytes> {
+    private final Executor loop;
+
+    Events(Executor loop) {
+      this.loop = loop;
+    }
+
+    @Override
+    public void onMessage(Bytes message) {
+      loop.execute(() -> {
+        onRequest(message);
+        service.onMessage(message);
+      });
+    }
+
+    @Override
+    public void onHalfClose() {
+      loop.execute(() -> service.onHalfClose());
+    }
+
+    @Override
+    public void onReady() {
+      loop.execute(() -> {
+        if (releaseIfSent()) {
+          if (deferredRequests > 0) {
+            int count = deferredRequests;
+            deferredRequests = 0;
+            call.request(count);
+          }
+          service.onReady();
+        }
+      });
+    }
+
+    @Override
+    public void onCancel() {
+      loop.execute(() -> {
+        service.onCancel();
+        onEnd();
+      });
+    }
+
+    @Override
+    public void onComplete() {
+      loop.execute(() -> {
+        service.onComplete();
+        onEnd();
+      });
+    }
+  }
+}

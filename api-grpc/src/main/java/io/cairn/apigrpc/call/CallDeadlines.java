@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.call;
+
+import io.cairn.spi.environment.OnLane;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the calls of a connection whose deadlines have passed.
+ *
+ * <p>Nearly every call has a deadline, and ends long before it. The calls are therefore kept in an
+ * unordered list, and one timer waits for the earliest deadline seen. With timeouts of five seconds
+ * the list is scanned every five seconds, and no call needs its own timer.
+ */
+@OnLane("event loop of the connection")
+public final class CallDeadlines {
+  /** The minimum time between two scans, and therefore the most that a call can end late. */
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final EventExecutor loop;
+
+  /** The sentinel of a circular list; it is not a deadline. */
+  private final Entry all = new Entry(0, () -> {});
+
+  private @Nullable Future<?> timer;
+  private long timerNanos;
+
+  public CallDeadlines(EventExecutor loop) {
+    this.loop = loop;
+  }
+
+  /** Runs {@code expire} after {@code timeoutNanos}, unless the result is removed first. */
+  Entry add(long timeoutNanos, Runnable expire) {
+    long now = loop.ticker().nanoTime();
+    Entry entry = new Entry(now + timeoutNanos, expire);
+    entry.next = all;
+    entry.previous = all.previous;
+    all.previous.next = entry;
+    all.previous = entry;
+    searchAfter(now, timeoutNanos);
+    return entry;
+  }
+
+  /** Cancels the timer, which would keep the connection in memory. */
+  public void close() {
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
+    }
+  }
+
+  private void searchAfter(long now, long nanos) {
+    long delay = Math.max(nanos, PAUSE_NANOS);
+    if (timer == null || delay < timerNanos - now) {
+      close();
+      timerNanos = now + delay;
+      timer = loop.schedule(this::search, delay, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void search() {
+    timer = null;
+    long now = loop.ticker().nanoTime();
+    List<Entry> expired = new ArrayList<>();
+    for (Entry entry = all.next; entry != all; entry = entry.next) {
+      if (entry.nanos - now <= 0) {
+        expired.add(entry);
+      } else {
+        searchAfter(now, entry.nanos - now);
+      }
+    }
+    for (Entry entry : expired) {
+      entry.remove();
+      entry.expire.run();
+    }
+  }
+
+  /** The deadline of one call. */
+  final class Entry {
+    private final long nanos;
+    private final Runnable expire;
+    private Entry previous = this;
+    private Entry next = this;
+
+    private Entry(long nanos, Runnable expire) {
+      this.nanos = nanos;
+      this.expire = expire;
+    }
+
+    long remainingNanos() {
+      return nanos - loop.ticker().nanoTime();
+    }
+
+    /** Removes the deadline. Removing it twice is harmless. */
+    void remove() {
+      previous.next = next;
+      next.previous = previous;
+      previous = this;
+      next = this;
+    }
+  }
+
+  /** A call whose client may have set a deadline. */
+  interface Timed {
+    /** The time until the deadline; {@link Long#MAX_VALUE} without one. */
+    long remainingNanos();
+  }
+}

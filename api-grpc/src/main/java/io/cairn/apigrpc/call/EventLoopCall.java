@@ -1,0 +1,447 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.call;
+
+import io.cairn.apigrpc.memory.RequestMemoryLimiter;
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
+import io.cairn.apigrpc.metrics.MethodMetrics;
+import io.cairn.apigrpc.wire.MalformedMessage;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.AnswerRoom;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.spi.tracing.TracedRequest;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a client, from its headers to its trailers.
+ *
+ * <p>Everything happens on the event loop of the connection. Another thread stores its result in a
+ * field of the call. The call then goes through the {@link LoopQueue} and continues in {@link
+ * #takeDelivery}.
+ *
+ * <p>Any exception or error thrown here ends only this call, with a status and a stack trace in the
+ * log. The loop and its other calls continue.
+ */
+@OnLane("event loop of the connection")
+public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Caller.Call {
+
+  /** A client's cancellation may arrive this long before its deadline passes on the server. */
+  private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** Replaces the list of actions once the call has ended. */
+  private static final EndAction ENDED = new EndAction(() -> {}, null);
+
+  public final ServerCall<Bytes, Reply> call;
+  public final CallEnvironment environment;
+  public final LoopQueue loop = LoopQueue.current();
+  public final Caller caller;
+  private final MemoryAccount memory;
+
+  /** The link of the {@link LoopQueue}, which owns this field. */
+  @Nullable EventLoopCall nextInQueue;
+
+  /**
+   * The actions to run at the end, newest first, or {@link #ENDED}. Written by any thread that
+   * registers an action, and once by the loop that ends the call; compare-and-set decides which of
+   * them came first.
+   */
+  private final AtomicReference<@Nullable EndAction> endActions = new AtomicReference<>();
+
+  /**
+   * The memory reservation of the response; null until a thread opens it. Written under the call's
+   * lock by any thread. The loop that ends the call reads it after it has set {@link #ENDED}; the
+   * thread that opens the account checks for {@link #ENDED} afterwards. So one of the two closes
+   * it.
+   */
+  private volatile ResponseMemoryLimiter.@Nullable Account account;
+
+  private final MethodMetrics metrics;
+  private final long begunNanos;
+
+  /** Null unless the request is traced. */
+  public final @Nullable TracedRequest traced;
+
+  private boolean closed;
+  private boolean headersSent;
+
+  /** Detects a stalled client while a large response is being sent. */
+  private @Nullable StalledClientCheck stalledCheck;
+
+  public EventLoopCall(
+      CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata metadata) {
+    RequestMetadata.Headers headers = RequestMetadata.of(call, metadata);
+    this.environment = environment;
+    this.call = call;
+    this.memory =
+        Objects.requireNonNullElse(
+            call.getAttributes().get(RequestMetadata.MEMORY), MemoryAccount.UNLIMITED);
+    this.caller =
+        RequestMetadata.caller(headers, call.getAttributes().get(RequestMetadata.IDENTITY), this);
+    this.metrics =
+        (MethodMetrics) Objects.requireNonNull(call.getMethodDescriptor().getSchemaDescriptor());
+    this.begunNanos = metrics.begun();
+    RequestTracer tracer = environment.tracer();
+    this.traced =
+        tracer.isOn()
+            ? tracer.begin(
+                call.getMethodDescriptor().getFullMethodName(),
+                name -> headers.first(RequestMetadata.key(name)))
+            : null;
+  }
+
+  /** Receives the next request message; {@link #isClosed} is false. */
+  public abstract void receive(Bytes message);
+
+  /**
+   * Takes ownership of the request's memory reservation, which may still be queued. The call
+   * releases it when the call has ended and no component needs the request any more.
+   *
+   * @return false if the call does not need the reservation after it has received the request
+   */
+  public boolean hold(RequestMemoryLimiter.Place place) {
+    return false;
+  }
+
+  /** Called when the client will send no more messages. */
+  public abstract void halfClosed();
+
+  /**
+   * Picks up the results that another thread stored in the call's fields before it queued the call.
+   * Until then those fields belong to that thread. This is called even if the call has ended
+   * meanwhile, so that the results can be released.
+   */
+  public abstract void takeDelivery();
+
+  /** Makes as much progress as is possible now; {@link #isClosed} is false. */
+  public abstract void proceed();
+
+  /** Releases the call's resources in the store. It is called once, however the call ended. */
+  public abstract void release();
+
+  /**
+   * Sets {@code charge} to {@code bytes}.
+   *
+   * @throws StoreException if the connection is refused that memory
+   */
+  public static void require(MemoryCharge charge, long bytes) {
+    if (!charge.trySet(bytes)) {
+      throw new StoreException(new Reason.ClientMemoryExhausted());
+    }
+  }
+
+  /**
+   * Ends the call unless its caller may send a large request.
+   *
+   * @param whenPassed runs on the loop, before this returns if the store responds at once
+   */
+  public final void requireLogin(Runnable whenPassed) {
+    CompletableFuture<?> login = environment.authorizeLargeRequest(caller).toCompletableFuture();
+    Runnable decide =
+        () ->
+            run(
+                login.isCompletedExceptionally()
+                    ? () -> close(environment.statusOf(login.exceptionNow()))
+                    : whenPassed);
+    if (login.isDone()) {
+      decide.run();
+    } else {
+      var _ = login.whenComplete((_, _) -> loop.execute(decide));
+    }
+  }
+
+  /** Whether the call has completed or has been cancelled. */
+  public final boolean isClosed() {
+    return closed;
+  }
+
+  /** Ends the call with {@code status}, unless it has ended already. */
+  public final void close(Status status) {
+    if (!closed) {
+      closed = true;
+      metrics.ended(status.getCode(), begunNanos);
+      endTrace(status.getCode());
+      try {
+        call.close(status, new Metadata());
+      } finally {
+        release();
+      }
+    }
+  }
+
+  private void endTrace(Status.Code code) {
+    TracedRequest followed = traced;
+    if (followed != null) {
+      followed.end(code.value());
+    }
+  }
+
+  /** Ends the call successfully, after its last message. */
+  public final void closeOk() {
+    close(Status.OK);
+  }
+
+  /** Ends the call with the status for {@code failure}. */
+  public final void fail(Throwable failure) {
+    Status status = statusOf(failure);
+    try {
+      close(status);
+    } catch (RuntimeException | Error e) {
+      environment.report(e);
+    }
+  }
+
+  /**
+   * Runs, on the loop, a step that comes from neither the stream nor the queue. An exception fails
+   * the call.
+   */
+  public final void run(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
+  /**
+   * Starts the check for a stalled client, after a part of a large response has been sent. From now
+   * on {@code client} keeps the memory only while it reads, or while no other call needs the
+   * memory.
+   */
+  public final void checkThatTakes(ResponseClient client) {
+    if (stalledCheck == null && !ended()) {
+      stalledCheck =
+          new StalledClientCheck(
+              loop.loop(),
+              environment.responses(),
+              client,
+              () -> !call.isReady(),
+              () -> cutOff(client));
+    }
+  }
+
+  /**
+   * Ends the call, because other calls need the memory of the response that {@code client} does not
+   * read.
+   */
+  public final void cutOff(ResponseClient client) {
+    run(() -> close(StatusMapping.of(new Reason.ResponsesExhausted())));
+    // A status alone would be queued after the response, which would stay in memory.
+    loop.execute(client::cutOff);
+    account().end();
+  }
+
+  /** The status that the client gets for {@code failure}. */
+  public Status statusOf(Throwable failure) {
+    return environment.statusOf(failure);
+  }
+
+  /** Sends {@code reply}, or ends the call if the reply is too large for gRPC. */
+  public final boolean send(Reply reply) {
+    if (reply.size() > Integer.MAX_VALUE) {
+      close(StatusMapping.replyTooLarge(reply.size()));
+      return false;
+    }
+    sendHeaders();
+    countSent(reply.size());
+    call.sendMessage(reply);
+    return true;
+  }
+
+  /** Counts a sent message, including one that bypasses {@link #send}. */
+  public final void countSent(long bytes) {
+    metrics.sent(bytes);
+  }
+
+  /** Sends the headers, unless they have been sent. */
+  public final void sendHeaders() {
+    if (!headersSent) {
+      headersSent = true;
+      call.sendHeaders(new Metadata());
+    }
+  }
+
+  /** Runs on the loop, after the call was added to its queue. */
+  final void runOnLoop() {
+    try {
+      takeDelivery();
+      if (!closed) {
+        proceed();
+      }
+    } catch (Throwable e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public final void onMessage(Bytes message) {
+    metrics.received(message.length());
+    if (closed) {
+      return;
+    }
+    if (message.length() > environment.messageBytesMax()) {
+      close(StatusMapping.messageTooLarge(message.length(), environment.messageBytesMax()));
+      return;
+    }
+    try {
+      receive(message);
+    } catch (MalformedMessage e) {
+      close(StatusMapping.malformed(e.what()));
+    } catch (Throwable e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public final void onHalfClose() {
+    if (closed) {
+      return;
+    }
+    try {
+      halfClosed();
+    } catch (Throwable e) {
+      fail(e);
+    }
+  }
+
+  /** Called when the client accepts more output. */
+  @Override
+  public void onReady() {
+    if (closed) {
+      return;
+    }
+    try {
+      proceed();
+    } catch (Throwable e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public final void onCancel() {
+    end();
+  }
+
+  @Override
+  public final void onComplete() {
+    end();
+  }
+
+  private void end() {
+    EndAction action = endActions.getAndSet(ENDED);
+    while (action != null) {
+      try {
+        action.action.run();
+      } catch (RuntimeException | Error e) {
+        environment.report(e);
+      }
+      action = action.before;
+    }
+    if (!closed) {
+      closed = true;
+      Status.Code code = codeOfUnanswered();
+      metrics.ended(code, begunNanos);
+      endTrace(code);
+      release();
+    }
+    StalledClientCheck check = stalledCheck;
+    if (check != null) {
+      check.end();
+    }
+    // The transport holds no more memory for the call, not even an unread response.
+    ResponseMemoryLimiter.Account answer = account;
+    if (answer != null) {
+      answer.end();
+    }
+  }
+
+  /**
+   * The code of a call that its client has abandoned. Operators are alerted when many calls exceed
+   * their deadline, and not when many are cancelled.
+   */
+  private Status.Code codeOfUnanswered() {
+    return call instanceof CallDeadlines.Timed timed && timed.remainingNanos() < DEADLINE_NANOS
+        ? Status.Code.DEADLINE_EXCEEDED
+        : Status.Code.CANCELLED;
+  }
+
+  @Override
+  public final AnswerRoom room() {
+    return account();
+  }
+
+  /** Whether the response has opened a memory reservation. */
+  public final boolean hasAccount() {
+    return account != null;
+  }
+
+  /** The memory reservation of the response, which is opened on first use. */
+  public final synchronized ResponseMemoryLimiter.Account account() {
+    ResponseMemoryLimiter.Account opened = account;
+    if (opened == null) {
+      opened = environment.responses().open(loop.loop());
+      account = opened;
+      if (ended()) {
+        opened.end();
+      }
+    }
+    return opened;
+  }
+
+  @Override
+  public final String remoteAddress() {
+    return RequestMetadata.remoteAddress(call.getAttributes());
+  }
+
+  @Override
+  public final MemoryAccount memory() {
+    return memory;
+  }
+
+  @Override
+  public final Executor executor() {
+    return loop;
+  }
+
+  @Override
+  public final boolean ended() {
+    return endActions.get() == ENDED;
+  }
+
+  @Override
+  public final void onEnd(Runnable action) {
+    while (true) {
+      EndAction before = endActions.get();
+      if (before == ENDED) {
+        action.run();
+        return;
+      }
+      if (endActions.compareAndSet(before, new EndAction(action, before))) {
+        return;
+      }
+    }
+  }
+
+  private static final class EndAction {
+    private final Runnable action;
+    private final @Nullable EndAction before;
+
+    EndAction(Runnable action, @Nullable EndAction before) {
+      this.action = action;
+      this.before = before;
+    }
+  }
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.call;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls that wait for their event loop, because another thread has a result for them.
+ *
+ * <p>A thread that finds the queue empty wakes the loop; other threads only add. So a batch of
+ * results from the store needs one wake-up per loop, not one per result, and the store's thread
+ * does not write responses. (With 64 requests in flight over 8 connections and one completing
+ * thread, this took 15 to 20 microseconds of CPU per put on two busy cores, and writing from the
+ * completing thread took 38; with 256 in flight there was no difference.) The queue is a list that
+ * is linked through the calls themselves, so adding allocates nothing. It is bounded by the open
+ * calls, each of which is in it at most once.
+ *
+ * <p><b>Threads.</b> {@link #add} may be called by any thread; calls run only on the loop, in the
+ * order in which they were added.
+ */
+@ThreadSafe
+public final class LoopQueue implements Runnable, Executor {
+
+  /** The queue of the current thread, if that is an event loop; set by {@link #bind}. */
+  private static final FastThreadLocal<LoopQueue> CURRENT = new FastThreadLocal<>();
+
+  private final EventExecutor loop;
+
+  /**
+   * The call added last, linked to the one before it, and so on. Written by all adding threads and
+   * by the loop, which takes all calls; the compare-and-set publishes the fields that were written
+   * to the call before.
+   */
+  private final AtomicReference<@Nullable EventLoopCall> newest = new AtomicReference<>();
+
+  /** The queue of {@code loop}. */
+  public LoopQueue(EventExecutor loop) {
+    this.loop = loop;
+  }
+
+  /** The loop itself. */
+  public EventExecutor loop() {
+    return loop;
+  }
+
+  /** Makes this the queue of the calling thread, which must be the loop's. */
+  public void bind() {
+    CURRENT.set(this);
+  }
+
+  /** The queue of the current event loop. */
+  static LoopQueue current() {
+    LoopQueue queue = CURRENT.get();
+    if (queue == null) {
+      throw new IllegalStateException(
+          "a call was started outside the event loops of this transport");
+    }
+    return queue;
+  }
+
+  /** Queues {@code call} to run on the loop. It must not be in the queue already. */
+  public void add(EventLoopCall call) {
+    EventLoopCall before = newest.get();
+    while (true) {
+      call.nextInQueue = before;
+      if (newest.compareAndSet(before, call)) {
+        break;
+      }
+      before = newest.get();
+    }
+    if (before == null) {
+      execute(this);
+    }
+  }
+
+  /**
+   * Runs {@code task} on the loop, unless the loop has ended. The loop is woken only if it sleeps,
+   * but each task takes an entry in its queue.
+   */
+  @Override
+  public void execute(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException e) {
+      if (!loop.isShuttingDown()) {
+        throw e;
+      }
+      // The transport has stopped, and its calls ended with their connections. Late results of the
+      // store are ignored.
+    }
+  }
+
+  /** Runs all added calls; called by the loop. */
+  @Override
+  public void run() {
+    runAll(oldestFirst(newest.getAndSet(null)));
+  }
+
+  private void runAll(@Nullable EventLoopCall oldest) {
+    @Nullable EventLoopCall following = oldest;
+    try {
+      while (following != null) {
+        EventLoopCall call = following;
+        // The call may be added again while it runs, so its link must be read first.
+        following = call.nextInQueue;
+        call.nextInQueue = null;
+        call.runOnLoop();
+      }
+    } finally {
+      // A call threw even while it was being failed. The other calls must still run.
+      if (following != null) {
+        EventLoopCall left = following;
+        execute(() -> runAll(left));
+      }
+    }
+  }
+
+  private static @Nullable EventLoopCall oldestFirst(@Nullable EventLoopCall newestFirst) {
+    EventLoopCall reversed = null;
+    EventLoopCall call = newestFirst;
+    while (call != null) {
+      EventLoopCall older = call.nextInQueue;
+      call.nextInQueue = reversed;
+      reversed = call;
+      call = older;
+    }
+    return reversed;
+  }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.call;
+
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The served methods, by the paths of their requests. */
+@ThreadSafe
+public final class MethodTable {
+  private final Map<String, ServerMethodDefinition<Bytes, Reply>> methods = new HashMap<>();
+  private final Set<String> services = new HashSet<>();
+
+  /** If two methods have the same name, the later one is served. */
+  public MethodTable(List<ServerServiceDefinition> served) {
+    for (ServerServiceDefinition service : served) {
+      services.add(service.getServiceDescriptor().getName());
+      for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+        @SuppressWarnings("unchecked") // All of them come from ServiceBuilder.
+        var typed = (ServerMethodDefinition<Bytes, Reply>) method;
+        methods.put("/" + method.getMethodDescriptor().getFullMethodName(), typed);
+      }
+    }
+  }
+
+  /** The method at a path such as {@code /etcdserverpb.KV/Put}. */
+  public @Nullable ServerMethodDefinition<Bytes, Reply> find(String path) {
+    return methods.get(path);
+  }
+
+  /** The status for a {@code path} without a method, with the message that etcd's server uses. */
+  public Status refusalOf(String path) {
+    int slash = path.lastIndexOf('/');
+    if (slash <= 0 || !path.startsWith("/")) {
+      return StatusMapping.malformedMethodName(path);
+    }
+    String service = path.substring(1, slash);
+    return services.contains(service)
+        ? StatusMapping.unknownMethod(service, path.substring(slash + 1))
+        : StatusMapping.unknownService(service);
+  }
+}

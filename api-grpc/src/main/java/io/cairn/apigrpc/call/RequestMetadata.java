@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.call;
+
+import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.tls.TlsIdentity;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the caller from a call's headers.
+ *
+ * <p>If a header is repeated, the first one counts, as in etcd.
+ */
+public final class RequestMetadata {
+
+  /** The identity in the certificate of a call's connection, if the listener requires one. */
+  public static final Attributes.Key<TlsIdentity> IDENTITY = Attributes.Key.create("identity");
+
+  /** The memory account of a call's connection. */
+  public static final Attributes.Key<MemoryAccount> MEMORY = Attributes.Key.create("memory");
+
+  private static final String BEARER = "Bearer ";
+
+  private static final Metadata.Key<String> TOKEN = key("token");
+  private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+  private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
+  private static final Metadata.Key<String> GATEWAY_ACCEPT = key("grpcgateway-accept");
+  private static final Metadata.Key<String> CLIENT_API_VERSION = key("client-api-version");
+
+  /** The headers of a call, other than those of the protocol. */
+  @FunctionalInterface
+  public interface Headers {
+    /** The first value of a header, with U+FFFD for bytes that cannot be decoded; or null. */
+    @Nullable String first(Metadata.Key<String> key);
+  }
+
+  private RequestMetadata() {}
+
+  public static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  /** The headers of {@code call}. A {@link GrpcStream} does not convert its own to metadata. */
+  public static Headers of(ServerCall<?, ?> call, Metadata metadata) {
+    return call instanceof GrpcStream stream ? stream.headers() : of(metadata);
+  }
+
+  public static Headers of(Metadata metadata) {
+    return key -> {
+      Iterable<String> all = metadata.getAll(key);
+      return all == null ? null : all.iterator().next();
+    };
+  }
+
+  /**
+   * The caller of {@code call}.
+   *
+   * @param identity the identity in the client's certificate, if the listener requires one
+   */
+  public static Caller caller(Headers headers, @Nullable TlsIdentity identity, Caller.Call call) {
+    String token = headers.first(TOKEN);
+    if (token == null) {
+      token = headers.first(AUTHORIZATION);
+    }
+    if (token != null && token.startsWith(BEARER)) {
+      token = token.substring(BEARER.length());
+    }
+    return new Caller(
+        token,
+        identity == null ? null : identity.commonName(),
+        "true".equals(headers.first(HAS_LEADER)),
+        headers.first(GATEWAY_ACCEPT) != null,
+        call);
+  }
+
+  /** The host and port of a connection's client; empty if it has none. */
+  public static String remoteAddress(Attributes connection) {
+    if (!(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address)) {
+      return "";
+    }
+    String host = address.getAddress().getHostAddress();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+  }
+
+  /** The API version that the client declares, or null. */
+  public static @Nullable String apiVersion(Headers headers) {
+    return headers.first(CLIENT_API_VERSION);
+  }
+
+  /** Whether {@code version} is absent or could be decoded, as a metric label must be. */
+  public static boolean isValidApiVersion(@Nullable String version) {
+    return version == null || version.indexOf('\ufffd') < 0;
+  }
+}

@@ -1,0 +1,364 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.memory;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.AnswerRoom;
+import io.cairn.spi.store.LongRangeResult;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the bytes of large responses, from the store's reads to the socket.
+ *
+ * <p>The store collects a long response on the heap, and the transport takes a complete response
+ * into its buffers, however slowly the client reads. A few clients that request large ranges and do
+ * not read would otherwise fill the memory of the process. So each call has an account: the store
+ * reserves the memory that it collects, and any other large response is reserved before it is
+ * encoded. Everything is released when the stream has ended. Bytes are counted once, although for a
+ * moment they are both on the heap and in buffers. Small responses are not counted, because they
+ * would wait behind the large ones for no benefit.
+ *
+ * <p>If there is not enough memory, there are three cases:
+ *
+ * <ul>
+ *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
+ *       decides when.
+ *   <li>Any other read is aborted, releases its memory, and waits in the queue to start again with
+ *       twice the memory that proved too little. The only read in flight may use twice the budget;
+ *       a larger one is always refused. It waits as long as its client does and earlier calls make
+ *       progress.
+ *   <li>A response that is complete already waits in the same queue only for a while, because its
+ *       memory is in use. After that it is refused.
+ * </ul>
+ *
+ * <p>A call that holds memory never waits, so there is no deadlock. The queue is served in order;
+ * only writes bypass it, because their results cannot be read again. A client that does not read
+ * its response loses it when others need the memory; see {@code StalledClientCheck}.
+ */
+@ThreadSafe
+public final class ResponseMemoryLimiter {
+
+  /** The size up to which responses are not counted. */
+  public static final int SMALL_BYTES = 64 * 1024;
+
+  static final int WAITING_MAX = 1024;
+
+  /** A single response may take this multiple of the budget if it is the only one. */
+  private static final int ALONE_FACTOR = 2;
+
+  private static final long WAIT_SECONDS = 10;
+
+  /** The most responses that are sent in parts at once, however large the budget. */
+  private static final int SLOTS_MAX = 16;
+
+  private final long capacity;
+  private final long stalledMillis;
+  private final StreamingSlots streamingSlots;
+  // Guarded by this.
+  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private long used;
+  private long returns;
+  private long shortages;
+
+  /**
+   * A budget of {@code capacity} bytes.
+   *
+   * @param stalledMillis see {@code GrpcSettings}
+   */
+  public ResponseMemoryLimiter(long capacity, long stalledMillis) {
+    this.capacity = capacity;
+    this.stalledMillis = stalledMillis;
+    // Two parts for each call: one is read while the other is written.
+    long atOnce = capacity / (2 * LongRangeResult.PART_BYTES);
+    this.streamingSlots = new StreamingSlots(Math.clamp(atOnce, 1, SLOTS_MAX), stalledMillis);
+  }
+
+  /** A waiting call. */
+  private static final class Waiting {
+    private final Account account;
+    private final long bytes;
+
+    /** Whether the timeout restarts as long as other calls release memory. */
+    private final boolean patient;
+
+    private final CompletableFuture<Void> outcome = new CompletableFuture<>();
+    private @Nullable Future<?> timeout;
+    private long returnsSeen;
+
+    private Waiting(Account account, long bytes, boolean patient) {
+      this.account = account;
+      this.bytes = bytes;
+      this.patient = patient;
+    }
+
+    private void stopWaiting() {
+      Future<?> timer = timeout;
+      if (timer != null) {
+        timer.cancel(false);
+      }
+    }
+  }
+
+  /** The reservation of one call. */
+  public final class Account implements AnswerRoom {
+    private final EventExecutor loop;
+    // Guarded by the limiter.
+    private long taken;
+
+    /** The bytes that were granted after a wait and have not been used yet. */
+    private long spare;
+
+    private boolean ended;
+    private StreamingSlots.@Nullable Slot slot;
+
+    private Account(EventExecutor loop) {
+      this.loop = loop;
+    }
+
+    @Override
+    public boolean take(long bytes) {
+      synchronized (ResponseMemoryLimiter.this) {
+        boolean alone = used == taken;
+        // For a call that has ended, a write would otherwise read without any bound.
+        if (ended) {
+          return false;
+        }
+        if (used + bytes > (alone ? ALONE_FACTOR * capacity : capacity)) {
+          shortages++;
+          return false;
+        }
+        add(bytes);
+        return true;
+      }
+    }
+
+    @Override
+    public boolean takeInLine(long bytes) {
+      synchronized (ResponseMemoryLimiter.this) {
+        long missing = bytes - spare;
+        if (missing > 0 && !ended && (!waiting.isEmpty() || used + missing > capacity)) {
+          shortages++;
+          return false;
+        }
+        spare = Math.max(0, -missing);
+        add(Math.max(0, missing));
+        return true;
+      }
+    }
+
+    @Override
+    public void giveBack(long bytes) {
+      List<Waiting> granted;
+      synchronized (ResponseMemoryLimiter.this) {
+        add(-Math.min(bytes + spare, taken));
+        spare = 0;
+        granted = nextGranted();
+      }
+      grant(granted);
+    }
+
+    @Override
+    public CompletionStage<Void> await(long bytesMin) {
+      giveBackAll();
+      // Most reads that ran out of memory once would do so again with a little more.
+      long wanted = Math.min(2 * bytesMin, ALONE_FACTOR * capacity);
+      Waiting line = new Waiting(this, wanted, true);
+      synchronized (ResponseMemoryLimiter.this) {
+        if (bytesMin > ALONE_FACTOR * capacity) {
+          line.outcome.completeExceptionally(exhausted());
+        } else {
+          enter(line);
+        }
+      }
+      return line.outcome;
+    }
+
+    @Override
+    public CompletionStage<Void> awaitTurn() {
+      giveBackAll();
+      StreamingSlots.Slot mine;
+      synchronized (ResponseMemoryLimiter.this) {
+        if (ended) {
+          return CompletableFuture.failedStage(new StoreException(new Reason.CallCanceled()));
+        }
+        mine = streamingSlots.open(loop);
+        slot = mine;
+      }
+      return mine.await();
+    }
+
+    /** The slot that was waited for; null if none was. */
+    public StreamingSlots.@Nullable Slot slot() {
+      synchronized (ResponseMemoryLimiter.this) {
+        return slot;
+      }
+    }
+
+    /**
+     * Completes when the account has {@code bytes}, perhaps at once, or fails as {@link #await}
+     * says. An account that holds memory never waits, because others may wait for that memory.
+     */
+    public CompletableFuture<Void> claim(long bytes) {
+      Waiting claim;
+      giveBack(0); // Releases the unused part of an earlier grant.
+      synchronized (ResponseMemoryLimiter.this) {
+        long missing = Math.max(0, bytes - taken);
+        claim = new Waiting(this, missing, false);
+        if (taken > 0) {
+          add(missing);
+          claim.outcome.complete(null);
+        } else if (missing > ALONE_FACTOR * capacity) {
+          claim.outcome.completeExceptionally(exhausted());
+        } else {
+          enter(claim);
+        }
+      }
+      return claim.outcome;
+    }
+
+    /** Grants the reservation of {@code next}, or queues it. */
+    private void enter(Waiting next) {
+      if (ended) {
+        next.outcome.completeExceptionally(new StoreException(new Reason.CallCanceled()));
+      } else if (waiting.isEmpty() && fits(next.bytes)) {
+        give(next);
+        next.outcome.complete(null);
+      } else if (waiting.size() == WAITING_MAX) {
+        shortages++;
+        next.outcome.completeExceptionally(exhausted());
+      } else {
+        shortages++;
+        next.returnsSeen = returns;
+        next.timeout = loop.schedule(() -> timedOut(next), WAIT_SECONDS, TimeUnit.SECONDS);
+        waiting.add(next);
+      }
+    }
+
+    private void giveBackAll() {
+      giveBack(Long.MAX_VALUE / 2);
+    }
+
+    /** Releases the reservation, because the call and its response have ended. */
+    public void end() {
+      List<Waiting> own = new ArrayList<>();
+      List<Waiting> granted;
+      StreamingSlots.Slot mine;
+      synchronized (ResponseMemoryLimiter.this) {
+        add(-taken);
+        ended = true;
+        waiting.removeIf(other -> isMine(other) && own.add(other));
+        granted = nextGranted();
+        mine = slot;
+      }
+      for (Waiting gone : own) {
+        gone.stopWaiting();
+        gone.outcome.completeExceptionally(new StoreException(new Reason.CallCanceled()));
+      }
+      grant(granted);
+      if (mine != null) {
+        mine.end();
+      }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Accounts are compared by identity.
+    private boolean isMine(Waiting other) {
+      return other.account == this;
+    }
+
+    private void add(long bytes) {
+      if (!ended) {
+        taken += bytes;
+        used += bytes;
+        returns += bytes < 0 ? 1 : 0;
+      }
+    }
+  }
+
+  /** The account of a call on {@code loop}. */
+  public Account open(EventExecutor loop) {
+    return new Account(loop);
+  }
+
+  /**
+   * The time without progress after which a client loses a response whose memory others need.
+   * Detection may take 50% longer.
+   */
+  public long stalledMillis() {
+    return stalledMillis;
+  }
+
+  /** How many reservations could not be granted at once. */
+  public synchronized long shortages() {
+    return shortages;
+  }
+
+  /** Whether any call waits for memory. */
+  public synchronized boolean isAwaited() {
+    return !waiting.isEmpty();
+  }
+
+  private boolean fits(long bytes) {
+    return used + Math.max(1, bytes) <= (used == 0 ? ALONE_FACTOR * capacity : capacity);
+  }
+
+  private static void give(Waiting next) {
+    next.account.add(next.bytes);
+    next.account.spare = next.patient ? next.bytes : 0;
+  }
+
+  /** Removes the calls from the queue whose reservations can be granted now. */
+  private List<Waiting> nextGranted() {
+    List<Waiting> granted = List.of();
+    for (Waiting next = waiting.peek(); next != null && fits(next.bytes); next = waiting.peek()) {
+      waiting.remove();
+      give(next);
+      if (granted.isEmpty()) {
+        granted = new ArrayList<>();
+      }
+      granted.add(next);
+    }
+    return granted;
+  }
+
+  private static void grant(List<Waiting> granted) {
+    for (Waiting claim : granted) {
+      claim.stopWaiting();
+      claim.outcome.complete(null);
+    }
+  }
+
+  /**
+   * Handles the timeout of a queued call. The call fails, unless it may keep waiting and other
+   * calls have released memory.
+   */
+  private void timedOut(Waiting line) {
+    List<Waiting> granted;
+    synchronized (this) {
+      if (line.patient && line.returnsSeen != returns && waiting.contains(line)) {
+        line.returnsSeen = returns;
+        line.timeout =
+            line.account.loop.schedule(() -> timedOut(line), WAIT_SECONDS, TimeUnit.SECONDS);
+        return;
+      }
+      if (!waiting.remove(line)) {
+        return;
+      }
+      granted = nextGranted();
+    }
+    line.outcome.completeExceptionally(exhausted());
+    grant(granted);
+  }
+
+  static StoreException exhausted() {
+    return new StoreException(new Reason.ResponsesExhausted());
+  }
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.memory;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the number of responses that are sent in parts; further calls wait in a queue.
+ *
+ * <p>Each takes the memory of a part or two, whatever the length of its response, so their number
+ * bounds the memory. A client that reads keeps its slot to the end. A client that has read no part
+ * for a while is cut off, but only if other calls wait.
+ */
+@ThreadSafe
+public final class StreamingSlots {
+
+  static final int WAITING_MAX = 1024;
+
+  private final int atOnce;
+
+  /**
+   * The time without progress after which a client is cut off if other calls wait; it may take up
+   * to twice as long.
+   */
+  private final long stalledMillis;
+
+  // Guarded by this.
+  private final Set<Slot> taken = new LinkedHashSet<>();
+  private final ArrayDeque<Slot> waiting = new ArrayDeque<>();
+  private boolean watched;
+
+  StreamingSlots(int atOnce, long stalledMillis) {
+    this.atOnce = atOnce;
+    this.stalledMillis = stalledMillis;
+  }
+
+  /** The slot of one call. */
+  public final class Slot {
+    private final EventExecutor loop;
+    private final CompletableFuture<Void> begin = new CompletableFuture<>();
+    // Guarded by the enclosing StreamingSlots.
+    private @Nullable Runnable cut;
+    private long parts;
+    private long partsSeen = -1;
+    private boolean ended;
+
+    private Slot(EventExecutor loop) {
+      this.loop = loop;
+    }
+
+    /** Completes when the call has a slot. Fails if the queue is full, or when the call ends. */
+    CompletableFuture<Void> await() {
+      synchronized (StreamingSlots.this) {
+        if (ended) {
+          begin.completeExceptionally(new StoreException(new Reason.CallCanceled()));
+        } else if (taken.size() < atOnce) {
+          taken.add(this);
+          begin.complete(null);
+        } else if (waiting.size() == WAITING_MAX) {
+          begin.completeExceptionally(ResponseMemoryLimiter.exhausted());
+        } else {
+          waiting.add(this);
+          watch(this);
+        }
+      }
+      return begin;
+    }
+
+    /**
+     * Called when sending begins. From then on, the client determines how long others wait.
+     *
+     * @param cutOff ends the call; runs on any event loop
+     */
+    public void sending(Runnable cutOff) {
+      synchronized (StreamingSlots.this) {
+        cut = cutOff;
+      }
+    }
+
+    /** Called when the client has read a part. */
+    public void progressed() {
+      synchronized (StreamingSlots.this) {
+        parts++;
+      }
+    }
+
+    /** Called when the call has ended. */
+    void end() {
+      Slot next;
+      synchronized (StreamingSlots.this) {
+        ended = true;
+        next = taken.remove(this) ? waiting.poll() : null;
+        if (next != null) {
+          taken.add(next);
+        }
+        waiting.remove(this);
+      }
+      begin.completeExceptionally(new StoreException(new Reason.CallCanceled()));
+      if (next != null) {
+        next.begin.complete(null);
+      }
+    }
+  }
+
+  /** A slot for a call on {@code loop}. */
+  Slot open(EventExecutor loop) {
+    return new Slot(loop);
+  }
+
+  /** Schedules a check for stalled clients, on the loop of a waiting call. */
+  private void watch(Slot waits) {
+    if (!watched) {
+      watched = true;
+      var _ = waits.loop.schedule(this::cutOffStalled, stalledMillis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void cutOffStalled() {
+    List<Runnable> cuts = new ArrayList<>();
+    synchronized (this) {
+      watched = false;
+      Slot waits = waiting.peek();
+      if (waits == null) {
+        return;
+      }
+      for (Slot slot : taken) {
+        Runnable cut = slot.cut;
+        if (cut != null && slot.parts == slot.partsSeen) {
+          cuts.add(cut);
+        }
+        slot.partsSeen = cut == null ? -1 : slot.parts;
+      }
+      watch(waits);
+    }
+    cuts.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.memory;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Ticker;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the memory of all watch streams together, so that clients that do not read can neither
+ * exhaust memory nor delay the events of clients that do.
+ *
+ * <p>A message is sent in pieces, the next one when the operating system has accepted the previous
+ * one. Two things take memory meanwhile, and each may take half of the budget:
+ *
+ * <ul>
+ *   <li><b>Pieces</b> in the network's buffers. The size of a piece is a share of the free budget,
+ *       so that stalled streams always leave memory for the others. {@link #PIECE_BYTES_MIN} is
+ *       always allowed, because a stream costs more than that in any case.
+ *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
+ *       which watchers of the same keys share; an array counts once. When the budget is exhausted,
+ *       the streams that have held their events for longest lose them, and read them again when
+ *       their clients continue to read. A stream that needs memory again waits in a queue; messages
+ *       that fit into a piece never wait.
+ * </ul>
+ */
+@ThreadSafe
+public final class WatchMemoryLimiter {
+
+  public static final int PIECE_BYTES_MIN = 1024;
+
+  static final int PIECE_BYTES_MAX = 64 * 1024;
+
+  /** The free budget is divided into this number of pieces. */
+  private static final int SHARES = 256;
+
+  /** How long a stream may keep its events while others wait: enough for a client that reads. */
+  static final long HOLD_MILLIS = 250;
+
+  private final long pieceBytesMax;
+  private final long eventBytesMax;
+  private final Ticker ticker;
+
+  /**
+   * The bytes of pieces that the operating system has not accepted. Each loop adds and subtracts
+   * its own.
+   */
+  private final AtomicLong pieceBytes = new AtomicLong();
+
+  // Guarded by this.
+  private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
+
+  /** The events in memory, the longest held ones first. */
+  private final SequencedSet<Events> held = new LinkedHashSet<>();
+
+  private final ArrayDeque<Events> waiting = new ArrayDeque<>();
+  private long eventBytes;
+  private boolean checkScheduled;
+
+  /** A budget of {@code capacity} bytes. */
+  public WatchMemoryLimiter(long capacity, Ticker ticker) {
+    this.pieceBytesMax = capacity / 2;
+    this.eventBytesMax = capacity / 2;
+    this.ticker = ticker;
+  }
+
+  /** The size limit of the next piece of a stream. */
+  public int nextPieceBytes() {
+    long share = (pieceBytesMax - pieceBytes.get()) / SHARES;
+    return Math.clamp(share, PIECE_BYTES_MIN, PIECE_BYTES_MAX);
+  }
+
+  /**
+   * Counts a piece that was passed to the network. A negative number means that the operating
+   * system has accepted it.
+   */
+  public void addPiece(int bytes) {
+    pieceBytes.addAndGet(bytes);
+  }
+
+  /** The bytes of unsent pieces. */
+  long pieceBytes() {
+    return pieceBytes.get();
+  }
+
+  /** The bytes of events in memory, and of those that are being read again. */
+  synchronized long eventBytes() {
+    return eventBytes;
+  }
+
+  /** The events of one message that does not fit into a piece. */
+  public final class Events {
+    private final EventExecutor loop;
+    private final long bytes;
+    private final Runnable readAgain;
+    // Guarded by the limiter.
+    private @Nullable List<Bytes> runs;
+    private long reserved;
+    private long since;
+    private boolean released;
+
+    private Events(EventExecutor loop, List<Bytes> runs, Runnable readAgain) {
+      this.loop = loop;
+      this.readAgain = readAgain;
+      this.bytes = sizeOf(runs);
+    }
+
+    /** The events; null if they have to be read again, which {@link #await} starts. */
+    public @Nullable List<Bytes> runs() {
+      synchronized (WatchMemoryLimiter.this) {
+        return runs;
+      }
+    }
+
+    /** Waits for memory, and then starts reading the events again on the loop. */
+    public void await() {
+      List<Events> granted;
+      synchronized (WatchMemoryLimiter.this) {
+        waiting.add(this);
+        granted = nextGranted();
+      }
+      granted.forEach(Events::grant);
+    }
+
+    /** Keeps the events, which have been read again. */
+    public void restore(List<Bytes> again) {
+      synchronized (WatchMemoryLimiter.this) {
+        if (!released) {
+          giveBackReserved();
+          keep(again);
+        }
+      }
+    }
+
+    /** Releases the events, which are not needed any more. */
+    public void release() {
+      List<Events> granted;
+      synchronized (WatchMemoryLimiter.this) {
+        if (released) {
+          return;
+        }
+        released = true;
+        giveBackReserved();
+        drop();
+        waiting.remove(this);
+        granted = nextGranted();
+      }
+      granted.forEach(Events::grant);
+    }
+
+    private void grant() {
+      loop.execute(readAgain);
+    }
+
+    private void giveBackReserved() {
+      eventBytes -= reserved;
+      reserved = 0;
+    }
+
+    private void keep(List<Bytes> kept) {
+      runs = kept;
+      since = ticker.nanoTime();
+      held.add(this);
+      for (Bytes run : kept) {
+        if (holders.merge(run.array(), 1, Integer::sum) == 1) {
+          eventBytes += run.array().length;
+        }
+      }
+    }
+
+    private void drop() {
+      List<Bytes> dropped = runs;
+      if (dropped == null) {
+        return;
+      }
+      runs = null;
+      held.remove(this);
+      for (Bytes run : dropped) {
+        if (holders.merge(run.array(), -1, WatchMemoryLimiter::remaining) == null) {
+          eventBytes -= run.array().length;
+        }
+      }
+    }
+  }
+
+  private static @Nullable Integer remaining(int count, int change) {
+    return count + change == 0 ? null : count + change;
+  }
+
+  /**
+   * Keeps the events of a message on {@code loop}, if there is memory for them.
+   *
+   * @param readAgain runs on the loop when there is memory for them again
+   */
+  public Events hold(EventExecutor loop, List<Bytes> runs, Runnable readAgain) {
+    Events events = new Events(loop, runs, readAgain);
+    synchronized (this) {
+      if (makeRoom(runs, 0)) {
+        events.keep(runs);
+      }
+    }
+    return events;
+  }
+
+  /** Makes room for {@code runs} and {@code more} bytes, dropping older events if necessary. */
+  private boolean makeRoom(List<Bytes> runs, long more) {
+    while (eventBytes > 0 && eventBytes + more + missing(runs) > eventBytesMax) {
+      if (held.isEmpty()
+          || ticker.nanoTime() - held.getFirst().since
+              < TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS)) {
+        return false;
+      }
+      held.getFirst().drop();
+    }
+    return true;
+  }
+
+  /** The memory that {@code runs} would add. */
+  private long missing(List<Bytes> runs) {
+    long bytes = 0;
+    Set<byte[]> counted = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Bytes run : runs) {
+      if (!holders.containsKey(run.array()) && counted.add(run.array())) {
+        bytes += run.array().length;
+      }
+    }
+    return bytes;
+  }
+
+  /**
+   * Dequeues the streams for which there is memory now, and drops older events to make room for
+   * them.
+   */
+  private List<Events> nextGranted() {
+    List<Events> granted = new ArrayList<>();
+    for (Events next = waiting.peek();
+        next != null && makeRoom(List.of(), next.bytes);
+        next = waiting.peek()) {
+      waiting.remove();
+      next.reserved = next.bytes;
+      eventBytes += next.bytes;
+      granted.add(next);
+    }
+    Events first = waiting.peek();
+    if (first != null && !checkScheduled) {
+      checkScheduled = true;
+      var _ = first.loop.schedule(this::check, HOLD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    return granted;
+  }
+
+  private void check() {
+    List<Events> granted;
+    synchronized (this) {
+      checkScheduled = false;
+      granted = nextGranted();
+    }
+    granted.forEach(Events::grant);
+  }
+
+  public static long sizeOf(List<Bytes> runs) {
+    long bytes = 0;
+    for (Bytes run : runs) {
+      bytes += run.length();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.metrics;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.metrics.Histogram;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Metrics of clients' calls, under the names that Prometheus' middleware for gRPC uses. */
+@ThreadSafe
+public final class CallMetrics implements MetricSource {
+  private static final double[] DURATION_BOUNDS = {
+    0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
+  };
+
+  /** The streams whose failures etcd counts, with their label values. */
+  private static final Map<String, String> STREAMS =
+      Map.of(
+          "etcdserverpb.Watch/Watch", "watch",
+          "etcdserverpb.Lease/LeaseKeepAlive", "lease-keepalive");
+
+  private final boolean withDurations;
+  private final MethodMetrics.ClientTraffic traffic =
+      new MethodMetrics.ClientTraffic(new LongAdder(), new LongAdder());
+
+  private final ClientVersions clients = new ClientVersions();
+  private final WatchMetrics watches = new WatchMetrics();
+
+  /** The counters of each method, by its full name. */
+  private final Map<String, MethodMetrics> methods = new ConcurrentSkipListMap<>();
+
+  /**
+   * Counts calls.
+   *
+   * @param withDurations whether their durations are also measured
+   */
+  public CallMetrics(boolean withDurations) {
+    this.withDurations = withDurations;
+  }
+
+  /** The counters of a method. Every caller gets the same instance. */
+  public MethodMetrics of(String service, String method, MethodType type) {
+    return methods.computeIfAbsent(
+        service + "/" + method,
+        _ ->
+            new MethodMetrics(
+                service,
+                method,
+                nameOf(type),
+                withDurations ? Histogram.ofSeconds(DURATION_BOUNDS) : null,
+                traffic));
+  }
+
+  /** Counts calls by the API version that clients send. */
+  public ClientVersions clients() {
+    return clients;
+  }
+
+  /** Measures the output of watch streams. */
+  public WatchMetrics watches() {
+    return watches;
+  }
+
+  private static String nameOf(MethodType type) {
+    return switch (type) {
+      case UNARY, UNKNOWN -> "unary";
+      case CLIENT_STREAMING -> "client_stream";
+      case SERVER_STREAMING -> "server_stream";
+      case BIDI_STREAMING -> "bidi_stream";
+    };
+  }
+
+  /** A code as gRPC's library for Go writes it: {@code NotFound}. */
+  private static String nameOf(Status.Code code) {
+    if (code == Status.Code.OK) {
+      return "OK";
+    }
+    if (code == Status.Code.CANCELLED) {
+      return "Canceled";
+    }
+    StringBuilder name = new StringBuilder();
+    for (String word : code.name().split("_", -1)) {
+      name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+    }
+    return name.toString();
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    clients.collect(sink);
+    watches.collect(sink);
+    sink.counter(
+            "etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC clients.")
+        .add(traffic.received().sum());
+    sink.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC clients.")
+        .add(traffic.sent().sum());
+    MetricSink.Values started =
+        sink.counter("grpc_server_started_total", "Calls started, by method.");
+    MetricSink.Values handled =
+        sink.counter("grpc_server_handled_total", "Calls completed, by method and status code.");
+    MetricSink.Values received =
+        sink.counter(
+            "grpc_server_msg_received_total", "Messages received from clients, by method.");
+    MetricSink.Values sent =
+        sink.counter("grpc_server_msg_sent_total", "Messages sent to clients, by method.");
+    for (MethodMetrics method : methods.values()) {
+      String[] labels = labels(method);
+      started.add(method.started.sum(), labels);
+      received.add(method.received.sum(), labels);
+      sent.add(method.sent.sum(), labels);
+      for (Status.Code code : Status.Code.values()) {
+        handled.add(method.handled[code.value()].sum(), labels(method, "grpc_code", nameOf(code)));
+      }
+    }
+    MetricSink.Values failures =
+        sink.counter(
+            "etcd_network_server_stream_failures_total",
+            "Watch and keep-alive streams that failed.");
+    STREAMS.forEach((name, api) -> {
+      MethodMetrics stream = methods.get(name);
+      if (stream != null) {
+        failures.add(stream.failures(), "API", api, "Type", "receive");
+      }
+    });
+    if (withDurations) {
+      MetricSink.Distributions durations =
+          sink.histogram(
+              "grpc_server_handling_seconds", "Time from the start of a call to its completion.");
+      for (MethodMetrics method : methods.values()) {
+        if (method.durations != null) {
+          durations.add(method.durations, labels(method));
+        }
+      }
+    }
+  }
+
+  private static String[] labels(MethodMetrics method, String... more) {
+    String[] labels = new String[6 + more.length];
+    labels[0] = "grpc_method";
+    labels[1] = method.method;
+    labels[2] = "grpc_service";
+    labels[3] = method.service;
+    labels[4] = "grpc_type";
+    labels[5] = method.type;
+    System.arraycopy(more, 0, labels, 6, more.length);
+    return labels;
+  }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.metrics;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.metrics.Histogram;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.WatchMessage;
+import io.cairn.spi.store.WireCursor;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Measures the output of watch streams, and the time that sending takes. */
+@ThreadSafe
+public final class WatchMetrics {
+  private final LongAdder events = new LongAdder();
+  private final Histogram responses = Histogram.ofSeconds(0.001, 14);
+  private final Histogram singleEvents = Histogram.ofSeconds(0.001, 14);
+  private final Histogram controls = Histogram.ofSeconds(0.001, 14);
+  private final Histogram progress = Histogram.ofSeconds(0.001, 14);
+
+  /**
+   * Measures one stream, turn by turn. The clock is read once per turn, not per message, so each
+   * message is recorded with the mean duration of its turn.
+   */
+  @OnLane("event loop of the connection")
+  public final class StreamTimes {
+    private long begunNanos;
+    private int eventCount;
+    private int responseCount;
+    private int controlCount;
+    private int progressCount;
+
+    /** Starts a turn, in which the stream looks for messages to send. */
+    public void begin() {
+      begunNanos = System.nanoTime();
+    }
+
+    /** Called when a message has been written. */
+    public void sent(WatchMessage message) {
+      switch (message) {
+        case WatchMessage.Events changes -> {
+          responseCount++;
+          eventCount += count(changes.runs());
+        }
+        case WatchMessage.Created _, WatchMessage.Refused _, WatchMessage.Canceled _ ->
+            controlCount++;
+        case WatchMessage.Progress _ -> progressCount++;
+      }
+    }
+
+    /** Called when all messages of the turn have been handed to the network. */
+    public void end() {
+      int messages = responseCount + controlCount + progressCount;
+      if (messages == 0) {
+        return;
+      }
+      long nanos = (System.nanoTime() - begunNanos) / messages;
+      if (responseCount > 0) {
+        events.add(eventCount);
+        responses.record(nanos, responseCount);
+        singleEvents.record(nanos * responseCount / Math.max(1, eventCount), responseCount);
+      }
+      if (controlCount > 0) {
+        controls.record(nanos, controlCount);
+      }
+      if (progressCount > 0) {
+        progress.record(nanos, progressCount);
+      }
+      eventCount = 0;
+      responseCount = 0;
+      controlCount = 0;
+      progressCount = 0;
+    }
+  }
+
+  /** The number of events in {@code runs} (V4). */
+  private static int count(List<Bytes> runs) {
+    int count = 0;
+    for (Bytes run : runs) {
+      WireCursor fields = new WireCursor(run);
+      while (fields.hasMore()) {
+        fields.skip(fields.tag());
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Reports the values. */
+  void collect(MetricSink sink) {
+    sink.counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.").add(events.sum());
+    sink.histogram(
+            "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
+            "Time taken to send each watch response with events.")
+        .add(responses);
+    sink.histogram(
+            "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
+            "Time taken to send a watch response, divided by its events.")
+        .add(singleEvents);
+    sink.histogram(
+            "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
+            "Time taken to send each response that creates or cancels a watcher.")
+        .add(controls);
+    sink.histogram(
+            "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
+            "Time taken to send each progress notification.")
+        .add(progress);
+  }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.wire.CoordinationMessages;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.coordination.CoordinationException;
+import io.cairn.spi.coordination.Elections;
+import io.cairn.spi.coordination.Elections.Leader;
+import io.cairn.spi.coordination.LeaderChanges;
+import io.cairn.spi.coordination.Locks;
+import io.cairn.spi.store.StoreException;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The methods of etcd's Lock and Election services.
+ *
+ * <p>etcd uses the code {@code UNKNOWN} for all failures of these services; clients evaluate the
+ * text. Refusals that precede the call of a service keep their codes.
+ */
+final class CoordinationServices {
+  private CoordinationServices() {}
+
+  static ServerServiceDefinition lock(Locks locks, CallEnvironment environment) {
+    return new ServiceBuilder("v3lockpb.Lock", environment)
+        .waiting(
+            "Lock",
+            CoordinationMessages::lock,
+            (caller, request) -> unknown(locks.lock(caller, request.name(), request.lease())),
+            CoordinationMessages::locked)
+        .unary(
+            "Unlock",
+            CoordinationMessages::unlock,
+            (caller, key) -> unknown(locks.unlock(caller, key)),
+            CoordinationMessages::header)
+        .build();
+  }
+
+  static ServerServiceDefinition election(Elections elections, CallEnvironment environment) {
+    return new ServiceBuilder("v3electionpb.Election", environment)
+        .waiting(
+            "Campaign",
+            CoordinationMessages::campaign,
+            (caller, request) ->
+                unknown(
+                    elections.campaign(caller, request.name(), request.lease(), request.value())),
+            CoordinationMessages::won)
+        .unary(
+            "Proclaim",
+            CoordinationMessages::proclaim,
+            (caller, request) ->
+                unknown(elections.proclaim(caller, request.term(), request.value())),
+            CoordinationMessages::header)
+        .unary(
+            "Leader",
+            CoordinationMessages::leader,
+            (caller, name) -> unknown(elections.leader(caller, name)),
+            CoordinationMessages::leader)
+        .unary(
+            "Resign",
+            CoordinationMessages::resign,
+            (caller, request) -> unknown(elections.resign(caller, request.term())),
+            CoordinationMessages::header)
+        .observed(
+            "Observe",
+            CoordinationMessages::leader,
+            (caller, name) ->
+                CompletableFuture.completedFuture(source(elections.observe(caller, name))))
+        .build();
+  }
+
+  private static ServerStreamingCall.Source<Leader> source(LeaderChanges changes) {
+    return new ServerStreamingCall.Source<>() {
+      @Override
+      public CompletionStage<Leader> next() {
+        return unknown(changes.next());
+      }
+
+      @Override
+      public boolean isLast(Leader leader) {
+        return false;
+      }
+
+      @Override
+      public Reply encode(Leader leader) {
+        return CoordinationMessages.leader(leader);
+      }
+
+      @Override
+      public void close() {
+        changes.close();
+      }
+    };
+  }
+
+  private static <T> CompletionStage<T> unknown(CompletionStage<T> answer) {
+    return answer.exceptionallyCompose(failure -> {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      return CompletableFuture.failedFuture(
+          cause instanceof StoreException refusal
+                  && !StatusMapping.concernsEveryCall(refusal.reason())
+              ? new CoordinationException(StatusMapping.textOf(refusal.reason()))
+              : failure);
+    });
+  }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.call.PartedResponseClient;
+import io.cairn.apigrpc.memory.StreamingSlots;
+import io.cairn.apigrpc.wire.Replies;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.LongRangeResult;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a range that does not fit into memory to a client of the gateway. Unlike {@link LongAnswer}
+ * it announces no length, and reads a part only after the previous one has been written.
+ */
+@OnLane("event loop of the connection")
+final class GatewayLongAnswer {
+  private final EventLoopCall call;
+  private final PartedResponseClient client;
+  private final LongRangeResult range;
+  private final StreamingSlots.@Nullable Slot slot;
+
+  /** The bytes of key-values that have not been read yet. */
+  private long left;
+
+  GatewayLongAnswer(EventLoopCall call, PartedResponseClient client, LongRangeResult range) {
+    this.call = call;
+    this.client = client;
+    this.range = range;
+    this.slot = call.account().slot();
+    this.left = range.fieldBytes();
+  }
+
+  /** Sends the response, and ends the call. */
+  void send() {
+    call.onEnd(range::close);
+    if (slot != null) {
+      slot.sending(() -> call.loop.execute(() -> call.cutOff(client)));
+    }
+    readNext();
+  }
+
+  private void readNext() {
+    var _ =
+        range
+            .next()
+            .whenComplete(
+                (kvs, failure) -> call.loop.execute(() -> call.run(() -> arrived(kvs, failure))));
+  }
+
+  private void arrived(@Nullable List<Bytes> kvs, @Nullable Throwable failure) {
+    if (call.isClosed()) {
+      return;
+    }
+    if (kvs == null) {
+      call.fail(Objects.requireNonNull(failure));
+      return;
+    }
+    if (left == range.fieldBytes()) {
+      // The head is sent only with the first part, so that an early failure still gets its status.
+      client.sendPart(Replies.rangeHead(range), () -> {});
+    }
+    Reply fields = Replies.rangeFields(kvs);
+    left -= fields.size();
+    client.sendPart(fields, () -> call.run(this::written));
+  }
+
+  private void written() {
+    if (call.isClosed()) {
+      return;
+    }
+    if (slot != null) {
+      slot.progressed();
+    }
+    if (left > 0) {
+      readNext();
+      return;
+    }
+    Reply tail = Replies.rangeTail(range);
+    call.countSent(Replies.rangeHead(range).size() + range.fieldBytes() + tail.size());
+    call.call.sendMessage(tail);
+    call.closeOk();
+  }
+}

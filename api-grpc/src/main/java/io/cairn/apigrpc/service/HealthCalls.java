@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.wire.HealthMessages;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.ClusterService;
+import io.cairn.spi.store.StoreException;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * gRPC's standard health service. As in etcd, it knows only the server as a whole, whose name is
+ * empty. The server is serving until it drains. A learner refuses these calls, so that clients that
+ * balance by health leave it out.
+ */
+final class HealthCalls {
+
+  private HealthCalls() {}
+
+  static ServerServiceDefinition service(ClusterService cluster, CallEnvironment environment) {
+    return new ServiceBuilder("grpc.health.v1.Health", environment)
+        .add("Check", MethodType.UNARY, calls(cluster, false))
+        .add("Watch", MethodType.SERVER_STREAMING, calls(cluster, true))
+        .unary(
+            "List",
+            HealthMessages::list,
+            (caller, request) -> statusOfServer(cluster, caller),
+            HealthMessages::statuses)
+        .build();
+  }
+
+  private static ServiceBuilder.CallFactory calls(ClusterService cluster, boolean watching) {
+    return (environment, call, headers) -> {
+      HealthCall health = new HealthCall(cluster, watching, environment, call, headers);
+      call.request(2);
+      return health;
+    };
+  }
+
+  /** Fails if this member refuses every call of {@code caller}. */
+  private static CompletionStage<ServingStatus> statusOfServer(
+      ClusterService cluster, Caller caller) {
+    // Credentials do not matter here, not even invalid ones.
+    Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
+    // This is the cheapest call that a learner refuses.
+    return cluster
+        .list(anonymous, false)
+        .thenApply(members -> ServingStatus.SERVING)
+        .exceptionallyCompose(failure -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          return cause instanceof StoreException refusal
+                  && StatusMapping.concernsEveryCall(refusal.reason())
+              ? CompletableFuture.failedFuture(refusal)
+              : CompletableFuture.completedFuture(ServingStatus.SERVING);
+        });
+  }
+
+  private static final class HealthCall extends EventLoopCall
+      implements CallEnvironment.EndlessCall {
+
+    private final ClusterService cluster;
+    private final boolean watching;
+    private @Nullable String service;
+
+    private HealthCall(
+        ClusterService cluster,
+        boolean watching,
+        CallEnvironment environment,
+        ServerCall<Bytes, Reply> call,
+        Metadata headers) {
+      super(environment, call, headers);
+      this.cluster = cluster;
+      this.watching = watching;
+    }
+
+    @Override
+    public void receive(Bytes message) {
+      if (service != null) {
+        close(StatusMapping.moreThanOneRequest());
+        return;
+      }
+      // Only the empty name is known, and any other could be long.
+      service = HealthMessages.service(message).isEmpty() ? "" : "unknown";
+    }
+
+    @Override
+    public void halfClosed() {
+      String name = service;
+      if (name == null) {
+        close(StatusMapping.noRequest());
+        return;
+      }
+      var _ =
+          statusOfServer(cluster, caller)
+              .whenComplete((status, refusal) -> loop.execute(() -> answer(name, refusal)));
+    }
+
+    private void answer(String name, @Nullable Throwable refusal) {
+      if (isClosed()) {
+        return;
+      }
+      if (refusal != null) {
+        fail(refusal);
+      } else if (watching) {
+        var _ = tell(name.isEmpty() ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN);
+        environment.opened(this);
+      } else if (!name.isEmpty()) {
+        close(StatusMapping.unknownHealthService());
+      } else if (tell(ServingStatus.SERVING)) {
+        closeOk();
+      }
+    }
+
+    private boolean tell(ServingStatus status) {
+      return send(HealthMessages.response(status));
+    }
+
+    @Override
+    public void drain() {
+      loop.execute(() -> {
+        // Also ends watches of an unknown service, because stopping waits for all calls.
+        if (!isClosed() && (!"".equals(service) || tell(ServingStatus.NOT_SERVING))) {
+          closeOk();
+        }
+      });
+    }
+
+    @Override
+    public void takeDelivery() {
+      throw new IllegalStateException("a health call has no pending request");
+    }
+
+    @Override
+    public void proceed() {
+      // The only response is sent when the request arrives.
+    }
+
+    @Override
+    public void release() {
+      environment.closed(this);
+    }
+  }
+}

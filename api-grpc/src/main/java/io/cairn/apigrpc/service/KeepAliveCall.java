@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.wire.LeaseMessages;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.LeaseService;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream of lease renewals: one response per request, in order.
+ *
+ * <p>The next request is read when the previous one has its response and the client has accepted
+ * the response, so that no queue is needed. The stream ends when the client half-closes it, or with
+ * any refusal.
+ */
+final class KeepAliveCall extends EventLoopCall
+    implements BiConsumer<LeaseService.@Nullable KeptAlive, @Nullable Throwable>,
+        CallEnvironment.EndlessCall {
+
+  private final LeaseService.@Nullable Renewals renewals;
+
+  /** Written by the thread that completes the renewal, before the call goes through the queue. */
+  private LeaseService.@Nullable KeptAlive deliveredAnswer;
+
+  private @Nullable Throwable deliveredRefusal;
+
+  /** Written by the draining thread; read when the loop runs the call next. */
+  private volatile boolean draining;
+
+  private boolean renewing;
+  private boolean readNext;
+  private boolean endOfRequests;
+
+  KeepAliveCall(
+      LeaseService leases,
+      CallEnvironment environment,
+      ServerCall<Bytes, Reply> call,
+      Metadata headers) {
+    super(environment, call, headers);
+    renewals = open(leases);
+    if (renewals != null) {
+      environment.opened(this);
+      call.request(1);
+    }
+  }
+
+  private LeaseService.@Nullable Renewals open(LeaseService leases) {
+    try {
+      return leases.open(caller, this::end);
+    } catch (StoreException e) {
+      fail(e);
+      return null;
+    }
+  }
+
+  private void end(Reason reason) {
+    loop.execute(() -> fail(new StoreException(reason)));
+  }
+
+  @Override
+  public void receive(Bytes message) {
+    LeaseService.Renewals open = renewals;
+    if (open == null) {
+      return;
+    }
+    long id = LeaseMessages.keepAlive(message);
+    renewing = true;
+    var _ = open.keepAlive(id).whenComplete(this);
+  }
+
+  @Override
+  public void accept(LeaseService.@Nullable KeptAlive answer, @Nullable Throwable refusal) {
+    deliveredAnswer = answer;
+    deliveredRefusal = refusal;
+    loop.add(this);
+  }
+
+  @Override
+  public void halfClosed() {
+    endOfRequests = true;
+    if (!renewing) {
+      closeOk();
+    }
+  }
+
+  @Override
+  public void drain() {
+    draining = true;
+    loop.execute(this::endIfDraining);
+  }
+
+  private void endIfDraining() {
+    if (draining && !renewing) {
+      fail(new StoreException(new Reason.Stopped()));
+    }
+  }
+
+  @Override
+  public void takeDelivery() {
+    LeaseService.KeptAlive answer = deliveredAnswer;
+    Throwable refusal = deliveredRefusal;
+    deliveredAnswer = null;
+    renewing = false;
+    if (isClosed()) {
+      return;
+    }
+    if (refusal != null) {
+      fail(refusal);
+    } else if (answer != null && send(LeaseMessages.keptAlive(answer))) {
+      readNext = true;
+      if (endOfRequests) {
+        closeOk();
+      } else {
+        endIfDraining();
+      }
+    }
+  }
+
+  @Override
+  public void proceed() {
+    if (readNext && call.isReady()) {
+      readNext = false;
+      call.request(1);
+    }
+  }
+
+  @Override
+  public void release() {
+    environment.closed(this);
+    if (renewals != null) {
+      renewals.close();
+    }
+  }
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.call.GrpcStream;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.memory.StreamingSlots;
+import io.cairn.apigrpc.wire.Replies;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.http2.grpc.MessageBuffer;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.LongRangeResult;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a message that is too long for memory.
+ *
+ * <p>Its length is sent first, then part after part: the next part is read while one is being
+ * written. It therefore takes the memory of two parts, however long it is and however slowly the
+ * client reads.
+ *
+ * <p>A part may fail after the message has begun: compaction may have removed its revision, or the
+ * engine is damaged. If the trailers came in the middle of a message, clients would only report a
+ * broken stream. So the rest of the announced length is filled with a field that no version of the
+ * message has, and clients get the status with the reason.
+ */
+@OnLane("event loop of the connection")
+final class LongAnswer {
+
+  private final EventLoopCall call;
+  private final GrpcStream stream;
+  private final StreamingSlots.@Nullable Slot slot;
+  private final LongRangeResult range;
+  private final Reply head;
+  private final Reply tail;
+
+  /**
+   * The tag of the filler: a bytes field, number 15, whose length always takes {@link #FILLER_HEAD}
+   * - 1 bytes.
+   */
+  private static final int FILLER_TAG = 15 << 3 | 2;
+
+  private static final int FILLER_HEAD = 6;
+
+  /** The content of the filler; shared by all calls. */
+  private static final ByteBuf ZEROS =
+      Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(new byte[64 << 10]).asReadOnly());
+
+  /** The bytes of key-values that have not been written yet. */
+  private long left;
+
+  /**
+   * The failure that stopped the parts. Once it is set, {@link #fill} is the number of bytes to
+   * fill.
+   */
+  private @Nullable Throwable failure;
+
+  private long fill;
+
+  private boolean begun;
+  private boolean writing;
+  private @Nullable List<Bytes> part;
+
+  LongAnswer(EventLoopCall call, GrpcStream stream, LongRangeResult range) {
+    this.call = call;
+    this.stream = stream;
+    this.slot = call.account().slot();
+    this.range = range;
+    this.head = Replies.rangeHead(range);
+    this.tail = Replies.rangeTail(range);
+    this.left = range.fieldBytes();
+  }
+
+  private long size() {
+    return head.size() + range.fieldBytes() + tail.size();
+  }
+
+  /** Sends the message, and ends the call. */
+  void send() {
+    if (size() > Integer.MAX_VALUE) {
+      call.close(StatusMapping.replyTooLarge(size()));
+      return;
+    }
+    if (slot != null) {
+      slot.sending(() -> call.loop.execute(this::cutOff));
+    }
+    call.countSent(size());
+    call.sendHeaders();
+    ask();
+  }
+
+  /** Releases the range when the call has ended, for whatever reason. */
+  void release() {
+    part = null;
+    range.close();
+  }
+
+  private void ask() {
+    var _ =
+        range
+            .next()
+            .whenComplete(
+                (kvs, refusal) -> call.loop.execute(() -> call.run(() -> arrived(kvs, refusal))));
+  }
+
+  private void arrived(@Nullable List<Bytes> kvs, @Nullable Throwable refusal) {
+    if (call.isClosed()) {
+      return;
+    }
+    if (refusal != null) {
+      failed(refusal);
+      return;
+    }
+    part = kvs;
+    writeNext();
+  }
+
+  private void failed(Throwable refusal) {
+    fill = left + tail.size();
+    if (!begun || fill < FILLER_HEAD) {
+      call.fail(refusal);
+      return;
+    }
+    failure = refusal;
+    ByteBuf field = Unpooled.buffer(FILLER_HEAD).writeByte(FILLER_TAG);
+    long length = fill - FILLER_HEAD;
+    for (int i = 1; i < FILLER_HEAD - 1; i++) {
+      field.writeByte((int) ((length & 0x7f) | 0x80));
+      length >>>= 7;
+    }
+    field.writeByte((int) length);
+    fill -= FILLER_HEAD;
+    stream.http2().write(field, null);
+    writeNext();
+  }
+
+  /** Writes a piece of the filler, in place of the parts that cannot be read. */
+  private void writeFiller() {
+    int bytes = (int) Math.min(fill, ZEROS.capacity());
+    fill -= bytes;
+    writing = true;
+    stream
+        .http2()
+        .write(ZEROS.slice(0, bytes), isTaken -> call.run(() -> written(isTaken, fill == 0)));
+  }
+
+  /** Writes the part that has arrived, unless the previous one is still being written. */
+  private void writeNext() {
+    if (writing || call.isClosed()) {
+      return;
+    }
+    if (failure != null) {
+      writeFiller();
+      return;
+    }
+    List<Bytes> kvs = part;
+    if (kvs == null) {
+      return;
+    }
+    part = null;
+    ByteBuf bytes;
+    try {
+      bytes = encode(kvs);
+    } catch (RuntimeException | Error e) {
+      failed(e);
+      return;
+    }
+    boolean last = left == 0;
+    writing = true;
+    stream.http2().write(bytes, isTaken -> call.run(() -> written(isTaken, last)));
+    if (!last) {
+      ask();
+    }
+  }
+
+  private ByteBuf encode(List<Bytes> kvs) {
+    Reply fields = Replies.rangeFields(kvs);
+    if (fields.size() > left || kvs.isEmpty()) {
+      throw new IllegalStateException(
+          "a part has %d bytes, but only %d are left".formatted(fields.size(), left));
+    }
+    ByteBuf bytes =
+        stream
+            .http2()
+            .allocator()
+            .directBuffer(
+                (int) (MessageBuffer.PREFIX_BYTES + head.size() + fields.size() + tail.size()));
+    if (!begun) {
+      begun = true;
+      head.writeTo(bytes.writeByte(0).writeInt((int) size()));
+    }
+    fields.writeTo(bytes);
+    left -= fields.size();
+    if (left == 0) {
+      tail.writeTo(bytes);
+    }
+    return bytes;
+  }
+
+  private void written(boolean isTaken, boolean last) {
+    writing = false;
+    if (!isTaken || call.isClosed()) {
+      // The stream has ended, and the call with it.
+      return;
+    }
+    if (slot != null) {
+      slot.progressed();
+    }
+    Throwable reason = failure;
+    if (!last) {
+      writeNext();
+    } else if (reason != null) {
+      call.fail(reason);
+    } else {
+      call.closeOk();
+    }
+  }
+
+  /** Ends the call, because its client does not read and other calls are waiting. */
+  private void cutOff() {
+    if (call.isClosed()) {
+      call.account().end();
+    } else {
+      call.cutOff(stream);
+    }
+  }
+}

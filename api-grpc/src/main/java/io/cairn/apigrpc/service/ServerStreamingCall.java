@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.call.ResponseClient;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call with one request and a response in parts, each of which is requested when the client can
+ * accept it.
+ */
+final class ServerStreamingCall<Q, P> extends EventLoopCall {
+
+  /** A response in parts from the store. */
+  interface Source<P> {
+    /** The next part. */
+    CompletionStage<P> next();
+
+    /** Whether {@code part} is the last one. */
+    boolean isLast(P part);
+
+    /** Encodes a part. */
+    Reply encode(P part);
+
+    /** Discards the rest. */
+    void close();
+  }
+
+  /** Opens a response in parts. */
+  @FunctionalInterface
+  interface Opening<Q, P> {
+    /** Starts {@code request} for {@code caller}. */
+    CompletionStage<Source<P>> open(Caller caller, Q request);
+  }
+
+  private final UnaryMethod.Decoder<Q> decoder;
+  private final Opening<Q, P> opening;
+
+  private final MemoryCharge requestCharge = memory().newCharge();
+
+  /** Covers a large part that the client has not read, unless the store has reserved its memory. */
+  private final MemoryCharge partCharge = memory().newCharge();
+
+  private @Nullable Q request;
+  private @Nullable Source<P> source;
+
+  private @Nullable P part;
+
+  /** Written by the thread that completes the request, before the call goes through the queue. */
+  private @Nullable Source<P> deliveredSource;
+
+  private @Nullable P deliveredPart;
+  private @Nullable Throwable deliveredRefusal;
+
+  /** Whether a part has been requested and has not arrived. */
+  private boolean asked;
+
+  ServerStreamingCall(
+      UnaryMethod.Decoder<Q> decoder,
+      Opening<Q, P> opening,
+      CallEnvironment environment,
+      ServerCall<Bytes, Reply> call,
+      Metadata headers) {
+    super(environment, call, headers);
+    this.decoder = decoder;
+    this.opening = opening;
+    onEnd(partCharge::close);
+  }
+
+  @Override
+  public void receive(Bytes message) {
+    if (request != null) {
+      close(StatusMapping.moreThanOneRequest());
+      return;
+    }
+    // The message, and the keys that the store derives from it.
+    require(requestCharge, 3L * message.length());
+    request = decoder.decode(message);
+  }
+
+  @Override
+  public void halfClosed() {
+    Q question = request;
+    if (question == null) {
+      close(StatusMapping.noRequest());
+      return;
+    }
+    var _ =
+        opening
+            .open(caller, question)
+            .whenComplete((stream, refusal) -> {
+              deliveredSource = stream;
+              deliveredRefusal = refusal;
+              loop.add(this);
+            });
+  }
+
+  @Override
+  public void takeDelivery() {
+    Source<P> stream = deliveredSource;
+    if (stream != null) {
+      deliveredSource = null;
+      source = stream;
+      if (isClosed()) {
+        stream.close();
+        return;
+      }
+    }
+    part = deliveredPart;
+    deliveredPart = null;
+    Throwable refusal = deliveredRefusal;
+    if (refusal != null) {
+      fail(refusal);
+    }
+  }
+
+  @Override
+  public void proceed() {
+    Source<P> parts = source;
+    while (parts != null && !isClosed()) {
+      P next = part;
+      if (next != null) {
+        part = null;
+        asked = false;
+        Reply reply = parts.encode(next);
+        if (reply.size() > ResponseMemoryLimiter.SMALL_BYTES && !hasAccount()) {
+          require(partCharge, reply.size());
+        }
+        if (send(reply) && parts.isLast(next)) {
+          closeOk();
+        }
+        if (call instanceof ResponseClient client && hasAccount()) {
+          checkThatTakes(client);
+        }
+      } else if (asked || !call.isReady()) {
+        return;
+      } else {
+        asked = true;
+        partCharge.close();
+        ask(parts);
+      }
+    }
+  }
+
+  private void ask(Source<P> parts) {
+    CompletionStage<P> next = parts.next();
+    if (next instanceof CompletableFuture<P> future
+        && future.state() == CompletableFuture.State.SUCCESS) {
+      part = future.resultNow();
+      return;
+    }
+    var _ =
+        next.whenComplete((arrived, refusal) -> {
+          deliveredPart = arrived;
+          deliveredRefusal = refusal;
+          loop.add(this);
+        });
+  }
+
+  @Override
+  public void release() {
+    requestCharge.close();
+    Source<P> parts = source;
+    if (parts != null) {
+      parts.close();
+    }
+  }
+}

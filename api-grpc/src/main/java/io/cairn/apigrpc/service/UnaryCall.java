@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.call.GrpcStream;
+import io.cairn.apigrpc.call.PartedResponseClient;
+import io.cairn.apigrpc.call.ResponseClient;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.memory.RequestMemoryLimiter;
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
+import io.cairn.apigrpc.wire.KvRequests;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.LongRangeResult;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.tracing.TracedRequest;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call with one request and one response.
+ *
+ * <p>The request is decoded when it arrives, and passed to the store when the client half-closes
+ * the call. An immediate result is written at once. A result that completes later, on a lane of the
+ * store, is stored in {@link #result} or {@link #failure} and written by the loop.
+ *
+ * <p>The request stays charged until the store has responded, even if the client cancels the call
+ * or disconnects, because the store keeps it that long.
+ */
+final class UnaryCall<Q, R> extends EventLoopCall
+    implements BiConsumer<@Nullable R, @Nullable Throwable> {
+
+  /** The memory for the futures and queue entries of a request in the store. */
+  private static final int PENDING_BYTES = 512;
+
+  /** A request of this size is charged only if the store does not respond at once. */
+  private static final int COVERED_BYTES = 256;
+
+  /** A waiting contender keeps its name and value in its request, its keys and its ranges. */
+  private static final int WAITING_COPIES = 4;
+
+  private final UnaryMethod<Q, R> method;
+
+  /** Whether the response may take any time, as that of a lock does. */
+  private final boolean isWaiting;
+
+  /** Null while the charge of the stream covers the request. */
+  private @Nullable MemoryCharge charge;
+
+  private long requestBytes;
+
+  private @Nullable Q request;
+
+  /** The reservation of a large request. The loop sets it before it calls the store. */
+  private RequestMemoryLimiter.@Nullable Place place;
+
+  /** Whether the store has the request, which it keeps until it responds. */
+  private boolean asked;
+
+  /**
+   * Written once by the thread that completes the response, before the call goes through the queue.
+   */
+  private @Nullable R result;
+
+  private @Nullable Throwable failure;
+
+  /** A large response that is waiting for memory. */
+  private @Nullable Reply large;
+
+  /** A response that is sent in parts. */
+  private @Nullable LongAnswer inParts;
+
+  UnaryCall(
+      UnaryMethod<Q, R> method,
+      boolean isWaiting,
+      CallEnvironment environment,
+      ServerCall<Bytes, Reply> call,
+      Metadata headers) {
+    super(environment, call, headers);
+    this.method = method;
+    this.isWaiting = isWaiting;
+  }
+
+  @Override
+  public boolean hold(RequestMemoryLimiter.Place theOneRequest) {
+    // A call that waits would keep the memory for large requests from all other clients.
+    if (place != null || isWaiting) {
+      return false;
+    }
+    place = theOneRequest;
+    return true;
+  }
+
+  private void closeCharge() {
+    if (charge != null) {
+      charge.close();
+    }
+  }
+
+  private void giveBackPlace() {
+    RequestMemoryLimiter.Place mine = place;
+    if (mine != null) {
+      mine.giveBack();
+    }
+  }
+
+  @Override
+  public void receive(Bytes message) {
+    if (request != null) {
+      close(StatusMapping.moreThanOneRequest());
+      return;
+    }
+    Q decoded = method.decoder().decode(message);
+    long messageBytes = place != null ? 0 : message.length();
+    requestBytes =
+        (isWaiting ? WAITING_COPIES * messageBytes : messageBytes)
+            + (decoded instanceof TxnRequest txn ? KvRequests.decodedBytes(txn) : 0);
+    if (requestBytes > COVERED_BYTES) {
+      charge = memory().newLastingCharge();
+      require(charge, PENDING_BYTES + requestBytes);
+    }
+    request = decoded;
+  }
+
+  @Override
+  public void halfClosed() {
+    Q question = request;
+    if (question == null) {
+      close(StatusMapping.noRequest());
+      return;
+    }
+    TracedRequest followed = traced;
+    CompletionStage<? extends R> answer =
+        followed == null
+            ? method.invocation().invoke(caller, question)
+            : followed.serve(question, () -> method.invocation().invoke(caller, question));
+    request = null; // The store has its own copy of the data that it still needs.
+    if (answer instanceof CompletableFuture<? extends R> future && future.isDone()) {
+      // This reads a completed result without allocating a lambda. Most reads take this path.
+      if (future.state() == CompletableFuture.State.SUCCESS) {
+        result = future.resultNow();
+      } else {
+        failure = future.exceptionNow();
+      }
+      proceed();
+    } else {
+      asked = true;
+      if (charge == null) {
+        charge = memory().newLastingCharge();
+        charge.add(PENDING_BYTES + requestBytes);
+      }
+      var _ = answer.whenComplete(this);
+    }
+  }
+
+  /** Receives the store's result, on any thread. */
+  @Override
+  public void accept(@Nullable R answer, @Nullable Throwable refusal) {
+    result = answer;
+    failure = refusal;
+    giveBackPlace();
+    loop.add(this);
+  }
+
+  @Override
+  public void takeDelivery() {
+    closeCharge();
+    if (isClosed() && result instanceof LongRangeResult unwanted) {
+      unwanted.close();
+    }
+  }
+
+  @Override
+  public void proceed() {
+    Throwable refusal = failure;
+    if (refusal != null) {
+      fail(refusal);
+      return;
+    }
+    R answer = result;
+    result = null;
+    if (answer instanceof LongRangeResult range) {
+      if (call instanceof PartedResponseClient client) {
+        new GatewayLongAnswer(this, client, range).send();
+        return;
+      }
+      if (!(call instanceof GrpcStream stream)) {
+        range.close();
+        fail(new StoreException(new Reason.ResponsesExhausted()));
+        return;
+      }
+      LongAnswer parts = new LongAnswer(this, stream, range);
+      inParts = parts;
+      parts.send();
+      return;
+    }
+    // A void result is null; the encoder of such a method ignores it.
+    @SuppressWarnings({"NullAway", "NullableWarning"})
+    Reply reply = method.encoder().encode(answer);
+    if (reply.size() <= ResponseMemoryLimiter.SMALL_BYTES) {
+      finish(reply);
+      return;
+    }
+    CompletableFuture<Void> room = account().claim(reply.size());
+    if (room.isDone() && !room.isCompletedExceptionally()) {
+      finishLarge(reply);
+    } else {
+      large = reply;
+      var _ = room.whenComplete((there, none) -> loop.execute(() -> run(() -> goOn(none))));
+    }
+  }
+
+  /**
+   * Continues after the wait for memory; {@code none} is the failure, or null if it was granted.
+   */
+  private void goOn(@Nullable Throwable none) {
+    Reply reply = large;
+    large = null;
+    if (reply == null || isClosed()) {
+      return;
+    }
+    if (none == null) {
+      finishLarge(reply);
+    } else {
+      fail(none);
+    }
+  }
+
+  /** Sends a response that keeps its reservation until the client has read it. */
+  private void finishLarge(Reply reply) {
+    finish(reply);
+    if (call instanceof ResponseClient client) {
+      checkThatTakes(client);
+    }
+  }
+
+  private void finish(Reply reply) {
+    if (send(reply)) {
+      closeOk();
+    }
+  }
+
+  @Override
+  public void onReady() {
+    // The single message is sent whether the client is ready or not.
+  }
+
+  @Override
+  public void release() {
+    // The store learns through Caller.Call that the client no longer waits.
+    LongAnswer parts = inParts;
+    if (parts != null) {
+      parts.release();
+    }
+    if (!asked) {
+      closeCharge();
+      giveBackPlace();
+    }
+  }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.memory.WatchMemoryLimiter;
+import io.cairn.apigrpc.wire.Replies;
+import io.cairn.http2.grpc.MessageBuffer;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.WatchMessage;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A message of a watch stream as it is sent: gRPC's prefix, a few fields, and the events. It stores
+ * how much of it has been written, but not the events, which may be dropped from memory meanwhile.
+ */
+@OnLane("event loop of the connection")
+final class WatchFrame {
+
+  /** Everything but the events. */
+  private final byte[] head;
+
+  private final long eventBytes;
+  private long written;
+
+  WatchFrame(WatchMessage message, List<Bytes> events) {
+    byte[] fields = Replies.watchHead(message, StatusMapping::watchCancelReason).toByteArray();
+    head = new byte[MessageBuffer.PREFIX_BYTES + fields.length];
+    eventBytes = WatchMemoryLimiter.sizeOf(events);
+    ByteBuffer.wrap(head).put((byte) 0).putInt((int) messageBytes()).put(fields);
+  }
+
+  /** The length of the message, which gRPC bounds by 2 GiB. */
+  long messageBytes() {
+    return head.length - MessageBuffer.PREFIX_BYTES + eventBytes;
+  }
+
+  /** The length of its events. */
+  long eventBytes() {
+    return eventBytes;
+  }
+
+  /** The bytes that remain to be written. */
+  long left() {
+    return head.length + eventBytes - written;
+  }
+
+  /** Continues writing until {@code piece} has {@code limit} bytes or the message is complete. */
+  void writeTo(ByteBuf piece, int limit, List<Bytes> events) {
+    if (written < head.length) {
+      int count = Math.min(head.length - (int) written, limit - piece.readableBytes());
+      piece.writeBytes(head, (int) written, count);
+      written += count;
+    }
+    long before = head.length;
+    for (Bytes run : events) {
+      int from = Math.clamp(written - before, 0, run.length());
+      int count = Math.min(run.length() - from, limit - piece.readableBytes());
+      piece.writeBytes(run.array(), run.offset() + from, count);
+      written += count;
+      before += run.length();
+    }
+  }
+}

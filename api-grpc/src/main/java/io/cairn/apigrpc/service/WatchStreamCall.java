@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.EventLoopCall;
+import io.cairn.apigrpc.call.StatusMapping;
+import io.cairn.apigrpc.wire.Reply;
+import io.cairn.apigrpc.wire.WatchCommand;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.WatchService;
+import io.cairn.spi.store.WatchStream;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call with any number of watchers: passes its client's requests to a watch stream of the store,
+ * which wakes the call when there are messages. Subclasses send the messages.
+ *
+ * <p>After its client has half-closed the call, messages are still sent; only the end of the call
+ * ends the watchers.
+ */
+abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.EndlessCall {
+
+  /** Null if the store has refused the stream, which has ended the call. */
+  private @Nullable WatchStream stream;
+
+  /**
+   * True from the first of several wake-ups until the loop has seen them. Set by any thread,
+   * cleared by the loop.
+   */
+  private final AtomicBoolean queued = new AtomicBoolean();
+
+  /** Written by the draining thread, read by the loop after the call went through the queue. */
+  private volatile boolean draining;
+
+  WatchStreamCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {
+    super(environment, call, headers);
+  }
+
+  /** Opens the stream; false if the store refuses it, which ends the call. */
+  final boolean open(WatchService watch) {
+    try {
+      stream = watch.open(caller, this::goOn);
+    } catch (StoreException e) {
+      fail(e);
+      return false;
+    }
+    environment.opened(this);
+    return true;
+  }
+
+  /** Sends the messages of {@code watchers} that can be sent now. */
+  abstract void sendMessages(WatchStream watchers);
+
+  /** Called after each request that has been passed to the store. */
+  abstract void requestTaken();
+
+  /** Whether the client has received only a part of a message, so that the call must not end. */
+  boolean isWithinMessage() {
+    return false;
+  }
+
+  /** Makes the loop run the call. Any thread. */
+  public final void goOn() {
+    if (!queued.get() && queued.compareAndSet(false, true)) {
+      loop.add(this);
+    }
+  }
+
+  @Override
+  public final void drain() {
+    draining = true;
+    goOn();
+  }
+
+  @Override
+  public final void receive(Bytes message) {
+    WatchStream watchers = stream;
+    if (watchers == null) {
+      return;
+    }
+    switch (WatchCommand.parse(message)) {
+      case WatchCommand.Create create -> watchers.create(create.request());
+      case WatchCommand.Cancel cancel -> watchers.cancel(cancel.watchId());
+      case WatchCommand.Progress _ -> watchers.requestProgress();
+      case WatchCommand.Nothing _ -> {
+        // Ignored, as in etcd.
+      }
+    }
+    requestTaken();
+    proceed();
+  }
+
+  @Override
+  public final void halfClosed() {
+    // The watchers continue.
+  }
+
+  @Override
+  public final void takeDelivery() {
+    // This is cleared before the store is asked for messages, so that a later wake-up queues the
+    // call again.
+    queued.set(false);
+  }
+
+  @Override
+  public final void proceed() {
+    WatchStream watchers = stream;
+    if (watchers == null) {
+      return;
+    }
+    if (draining && !isWithinMessage()) {
+      // Clients reconnect after this status; after others they consider the watch ended.
+      fail(new StoreException(new Reason.Stopped()));
+      return;
+    }
+    sendMessages(watchers);
+  }
+
+  @Override
+  public final Status statusOf(Throwable failure) {
+    return StatusMapping.ofBrokenWatch(super.statusOf(failure));
+  }
+
+  @Override
+  public void release() {
+    environment.closed(this);
+    WatchStream watchers = stream;
+    if (watchers != null) {
+      watchers.close();
+    }
+  }
+
+  /** The stream of a call that has been opened. */
+  final WatchStream stream() {
+    WatchStream watchers = stream;
+    if (watchers == null) {
+      throw new IllegalStateException("the store has refused the stream");
+    }
+    return watchers;
+  }
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The methods of etcd's API. Each decodes its requests, calls the store and writes the responses.
+ * This package knows nothing of listeners. Start reading at {@link
+ * io.cairn.apigrpc.service.EtcdServices}.
+ */
+@NullMarked
+package io.cairn.apigrpc.service;
+
+import org.jspecify.annotations.NullMarked;

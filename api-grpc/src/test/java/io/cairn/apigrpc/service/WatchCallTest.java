@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.apigrpc.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apigrpc.GrpcSettings;
+import io.cairn.apigrpc.GrpcTransport;
+import io.cairn.apigrpc.ScriptedStore;
+import io.cairn.apigrpc.ScriptedStore.ScriptedWatch;
+import io.cairn.apigrpc.TransportFixture;
+import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
+import io.cairn.apiprotos.etcdserverpb.WatchRequest;
+import io.cairn.apiprotos.etcdserverpb.WatchResponse;
+import io.cairn.apiprotos.mvccpb.Event;
+import io.cairn.apiprotos.mvccpb.KeyValue;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.WatchMessage;
+import io.cairn.spi.transport.TransportOptions;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Watch streams over sockets, of clients that read and of clients that do not. */
+final class WatchCallTest {
+
+  private static final int WINDOW_BYTES = 64 * 1024;
+  private static final int VALUE_BYTES = 300_000;
+
+  private final ScriptedStore store = new ScriptedStore();
+  private final TransportFixture fixture = new TransportFixture();
+  private final List<ManagedChannel> channels = new ArrayList<>();
+
+  /** Has memory for the events of one message. */
+  private final GrpcTransport transport =
+      new GrpcTransport(fixture.log(), Optional.of(new GrpcSettings(1, 1 << 20, 1 << 20, 60_000)));
+
+  private InetSocketAddress address = new InetSocketAddress(0);
+
+  @BeforeEach
+  void start() throws IOException {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    address = transport.start(store, List.of(any), TransportOptions.DEFAULT).getFirst();
+  }
+
+  @AfterEach
+  void stop() {
+    channels.forEach(ManagedChannel::shutdownNow);
+    transport.stop();
+  }
+
+  /** A client with a connection of its own, which reads when the test says so. */
+  private final class Client extends ClientCall.Listener<WatchResponse> {
+    private final ClientCall<WatchRequest, WatchResponse> call;
+
+    /** Responses, and the status at the end. */
+    private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+
+    private final ScriptedWatch watch;
+
+    Client() throws InterruptedException {
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress(address)
+              .usePlaintext()
+              .flowControlWindow(WINDOW_BYTES)
+              .build();
+      channels.add(channel);
+      call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+      call.start(this, new Metadata());
+      watch = store.nextWatch();
+    }
+
+    @Override
+    public void onMessage(WatchResponse message) {
+      heard.add(message);
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      heard.add(status);
+    }
+
+    Object next() throws InterruptedException {
+      call.request(1);
+      Object next = heard.poll(20, TimeUnit.SECONDS);
+      if (next == null) {
+        throw new AssertionError("neither a response nor the end came");
+      }
+      return next;
+    }
+
+    Event read() throws InterruptedException {
+      return next() instanceof WatchResponse response
+          ? response.getEvents(0)
+          : fail("the stream has ended");
+    }
+
+    Status.Code end() throws InterruptedException {
+      return next() instanceof Status status ? status.getCode() : fail("the stream goes on");
+    }
+  }
+
+  private static Event event(int number) {
+    byte[] value = new byte[VALUE_BYTES];
+    for (int i = 0; i < value.length; i++) {
+      value[i] = (byte) (number + i / 7);
+    }
+    KeyValue kv = KeyValue.newBuilder().setValue(ByteString.copyFrom(value)).build();
+    return Event.newBuilder().setKv(kv).build();
+  }
+
+  private static WatchMessage message(int number) {
+    byte[] run = WatchResponse.newBuilder().addEvents(event(number)).build().toByteArray();
+    return new WatchMessage.Events(ScriptedStore.HEADER, number, List.of(Bytes.of(run)), false);
+  }
+
+  @Test
+  void clientsThatDoNotReadNeitherDelayOthersNorLoseAnything() throws Exception {
+    List<Client> idle = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      Client client = new Client();
+      client.watch.readsAgain = true;
+      client.watch.say(message(i));
+      client.watch.say(message(i + 100));
+      idle.add(client);
+    }
+    Client reading = new Client();
+    reading.watch.readsAgain = true;
+
+    for (int i = 0; i < 20; i++) {
+      reading.watch.say(message(i));
+      assertThat(reading.read()).isEqualTo(event(i));
+    }
+
+    for (int i = 0; i < idle.size(); i++) {
+      assertThat(idle.get(i).read()).isEqualTo(event(i));
+      assertThat(idle.get(i).read()).isEqualTo(event(i + 100));
+    }
+    assertThat(fixture.logged()).isEmpty();
+  }
+
+  @Test
+  void streamEndsAsResumableWhenRestOfMessageIsCompacted() throws Exception {
+    List<Client> idle = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      Client client = new Client();
+      client.watch.say(message(i));
+      idle.add(client);
+    }
+
+    int complete = 0;
+    for (Client client : idle) {
+      Object next = client.next();
+      if (next instanceof Status end) {
+        assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      } else {
+        complete++;
+      }
+    }
+    assertThat(complete).as("those with room").isLessThan(idle.size());
+  }
+
+  @Test
+  void errorInOneStreamEndsItAndNoOther() throws Exception {
+    Client broken = new Client();
+    Client other = new Client();
+
+    broken.watch.error = new OutOfMemoryError("planted");
+    broken.watch.say(message(1));
+
+    assertThat(broken.end()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(broken.watch.closed.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(fixture.logged()).singleElement().asString().contains("OutOfMemoryError: planted");
+    other.watch.say(message(2));
+    assertThat(other.read()).isEqualTo(event(2));
+  }
+}
