@@ -7,7 +7,7 @@ import static io.cairn.spi.plugin.Option.Type.WORDS;
 
 import io.cairn.apigrpc.HttpFrontend;
 import io.cairn.apigrpc.Startup;
-import io.cairn.http2.PeerPages;
+import io.cairn.http2.PeerHttpEndpoints;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.plugin.ExtensionPlugin;
@@ -79,7 +79,7 @@ public final class HttpPlugin implements ExtensionPlugin {
   }
 
   /** The API as the gRPC transport and the peer network find it. */
-  private static final class Served implements Extension, HttpFrontend, PeerPages {
+  private static final class Served implements Extension, HttpFrontend, PeerHttpEndpoints {
     private final HttpApi api;
 
     // Written once when the store is open, read by the thread of the peer network.

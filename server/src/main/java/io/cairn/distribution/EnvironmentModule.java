@@ -8,6 +8,7 @@ import dagger.Provides;
 import dagger.multibindings.Multibinds;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.distribution.tracing.OpenTelemetryTracer;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.SplitMixRng;
@@ -147,7 +148,7 @@ public interface EnvironmentModule {
 
   /** Available once the member's directory is open. */
   @Provides
-  static ConsensusOptions consensusOptions(MemberHome home) {
+  static ConsensusOptions consensusOptions(DataDirectory home) {
     return home.consensusOptions();
   }
 }

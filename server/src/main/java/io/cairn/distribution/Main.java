@@ -8,6 +8,11 @@ import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.Help;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.process.JournalOutput;
+import io.cairn.distribution.process.JsseSettings;
+import io.cairn.distribution.process.LibraryLog;
+import io.cairn.distribution.process.StopSignal;
+import io.cairn.distribution.process.SystemdNotifier;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.RotatingFile;
@@ -119,7 +124,7 @@ public final class Main {
       }
       // A full collection promotes the objects of the start, before requests would wait for that.
       if (!server.start(signal.received(), System::gc).isEmpty()) {
-        InitDaemon.tellReady(System.getenv(InitDaemon.VARIABLE), log);
+        SystemdNotifier.tellReady(System.getenv(SystemdNotifier.VARIABLE), log);
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();
       boolean departed = !signal.received().isDone();

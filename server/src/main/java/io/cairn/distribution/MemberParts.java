@@ -183,7 +183,7 @@ final class MemberParts implements PluginContext {
         config.cluster().dialsFromAdvertisedAddress() ? LocalAddress.of(advertised) : null,
         config.listen().transport().requestBytesMax(),
         config.cluster().electionMillis(),
-        DescriptorPlan.ofThisProcess().peers());
+        FileDescriptorBudget.ofThisProcess().peers());
   }
 
   /** The consensus engine. The member's directory must be open. */

@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.ProcessLimits;
 import io.cairn.environment.ThreadLanes;
@@ -52,12 +53,12 @@ public final class Server {
 
   private final ServerConfig config;
   private final EventLog log;
-  private final MemberHome home;
+  private final DataDirectory home;
   private final ThreadLanes lanes;
   private final StorageFailureExit exit;
   private final MemberParts parts;
   private final ServerMetrics metrics;
-  private final KernelOpening opening;
+  private final KernelFactory opening;
   private final ClientService clients;
   private final RequestTracer tracer;
   private final StartedParts started;
@@ -71,12 +72,12 @@ public final class Server {
   Server(
       ServerConfig config,
       EventLog log,
-      MemberHome home,
+      DataDirectory home,
       ThreadLanes lanes,
       StorageFailureExit exit,
       MemberParts parts,
       ServerMetrics metrics,
-      KernelOpening opening,
+      KernelFactory opening,
       ClientService clients,
       RequestTracer tracer,
       StartedParts started) {
@@ -165,7 +166,7 @@ public final class Server {
 
   private List<InetSocketAddress> startSteps(CompletableFuture<?> stopRequested, Runnable recovered)
       throws StartException, IOException {
-    DescriptorPlan descriptors = DescriptorPlan.ofThisProcess();
+    FileDescriptorBudget descriptors = FileDescriptorBudget.ofThisProcess();
     descriptors.requireEnough();
     ProcessLimits.requireThreads(THREADS);
     parts.logDropIns();
@@ -196,7 +197,7 @@ public final class Server {
     clients.listen(descriptors.clients(), started);
     try {
       home.open(
-          new Founding(
+          new InitialClusterResolver(
               config.name(),
               config.cluster().origin(),
               network::ask,
@@ -267,7 +268,7 @@ public final class Server {
 
   /** Starts a member whose cluster is configured, and changed only by an operator. */
   private CompletionStage<Void> resume(Kernel kernel) {
-    IgnoredOrigin.warn(
+    IgnoredFlagsWarning.warn(
         config.name(),
         config.cluster().origin(),
         home.identity().memberId(),
@@ -344,7 +345,7 @@ public final class Server {
       kernel
           .handOver()
           .toCompletableFuture()
-          .get(MemberHome.requestTimeoutMillis(config.cluster()), TimeUnit.MILLISECONDS);
+          .get(DataDirectory.requestTimeoutMillis(config.cluster()), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       log.warn("leadership transfer failed", field("error", e.toString()));
     } catch (InterruptedException e) {

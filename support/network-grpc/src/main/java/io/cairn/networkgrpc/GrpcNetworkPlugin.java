@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
-import io.cairn.http2.PeerPages;
+import io.cairn.http2.PeerHttpEndpoints;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.network.MemberNetwork;
@@ -50,6 +50,6 @@ public final class GrpcNetworkPlugin implements NetworkPlugin {
         context.log(),
         context.get(ProcessExit.class),
         context.find(TlsProvider.class),
-        context.find(PeerPages.class));
+        context.find(PeerHttpEndpoints.class));
   }
 }

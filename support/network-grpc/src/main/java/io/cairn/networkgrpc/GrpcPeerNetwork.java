@@ -3,7 +3,7 @@ package io.cairn.networkgrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.http2.PeerPages;
+import io.cairn.http2.PeerHttpEndpoints;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
@@ -59,7 +59,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   private final EventLog log;
   private final ProcessExit exit;
   private final PeerTls tls;
-  private final @Nullable PeerPages pages;
+  private final @Nullable PeerHttpEndpoints pages;
   private final Callbacks callbacks = new Callbacks();
   private final PeerTable table = new PeerTable();
   private final AtomicInteger inquiries = new AtomicInteger();
@@ -81,7 +81,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       EventLog log,
       ProcessExit exit,
       Optional<TlsProvider> tls,
-      Optional<PeerPages> pages) {
+      Optional<PeerHttpEndpoints> pages) {
     this.pages = pages.orElse(null);
     this.options = options;
     this.scheduler = scheduler;

@@ -10,7 +10,7 @@ import io.cairn.http2.Endpoint;
 import io.cairn.http2.HeaderField;
 import io.cairn.http2.Http2Handler;
 import io.cairn.http2.Http2Stream;
-import io.cairn.http2.PeerPages;
+import io.cairn.http2.PeerHttpEndpoints;
 import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.PeerNetwork;
@@ -41,7 +41,7 @@ final class PeerListener {
   private final PeerNetworkOptions options;
   private final PeerTls tls;
   private final Callbacks callbacks;
-  private final @Nullable PeerPages pages;
+  private final @Nullable PeerHttpEndpoints pages;
   private final EventLog log;
 
   // Both guarded by this, so that a stop during the start leaves nothing bound.
@@ -56,7 +56,7 @@ final class PeerListener {
       PeerNetworkOptions options,
       PeerTls tls,
       Callbacks callbacks,
-      @Nullable PeerPages pages,
+      @Nullable PeerHttpEndpoints pages,
       EventLog log) {
     this.pages = pages;
     this.loop = loop;

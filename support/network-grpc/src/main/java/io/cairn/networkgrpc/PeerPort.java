@@ -7,7 +7,7 @@ import io.cairn.grpctls.Eviction;
 import io.cairn.grpctls.RejectionLog;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
-import io.cairn.http2.PeerPages;
+import io.cairn.http2.PeerHttpEndpoints;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.ClientMemory;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the connections to the peer port, and passes those that speak HTTP/2 to gRPC. HTTP/1.1
- * clients get {@link PeerPages}; other connections are closed and logged.
+ * clients get {@link PeerHttpEndpoints}; other connections are closed and logged.
  *
  * <p><b>Bound.</b> The port needs no login. A connection counts as a stranger unless it carries the
  * stream of a member in the member list. That includes the time of its TLS handshake. When there
@@ -54,7 +54,7 @@ final class PeerPort {
 
   private final int connectionsMax;
   private final ClientMemory pagesMemory;
-  private final @Nullable PeerPages pages;
+  private final @Nullable PeerHttpEndpoints pages;
   private final RejectionLog log;
 
   /** The open connections, oldest first, and whether each carries the stream of a member. */
@@ -65,7 +65,7 @@ final class PeerPort {
    *
    * @param pages for HTTP/1.1 clients; null if they are rejected
    */
-  PeerPort(int connectionsMax, @Nullable PeerPages pages, EventLog log) {
+  PeerPort(int connectionsMax, @Nullable PeerHttpEndpoints pages, EventLog log) {
     this.pages = pages;
     this.pagesMemory = new ClientMemory(PAGES_BYTES_MAX, Ticker.systemTicker()::nanoTime, log);
     this.connectionsMax = connectionsMax;

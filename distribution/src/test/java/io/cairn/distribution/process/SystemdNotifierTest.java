@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class InitDaemonTest {
+final class SystemdNotifierTest {
   @TempDir Path folder;
 
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -44,7 +44,7 @@ final class InitDaemonTest {
     String path = folder.resolve("notify").toString();
     daemon.bind(new DomainSocketAddress(path));
 
-    InitDaemon.tellReady(path, log);
+    SystemdNotifier.tellReady(path, log);
 
     assertThat(received()).isEqualTo("READY=1");
     assertThat(written.toString(UTF_8))
@@ -56,15 +56,15 @@ final class InitDaemonTest {
     String name = "cairn-init-daemon-test-" + ProcessHandle.current().pid();
     daemon.bind(new DomainSocketAddress('\0' + name));
 
-    InitDaemon.tellReady("@" + name, log);
+    SystemdNotifier.tellReady("@" + name, log);
 
     assertThat(received()).isEqualTo("READY=1");
   }
 
   @Test
   void withoutASocketNothingIsSent() {
-    InitDaemon.tellReady(null, log);
-    InitDaemon.tellReady("", log);
+    SystemdNotifier.tellReady(null, log);
+    SystemdNotifier.tellReady("", log);
 
     assertThat(written.toString(UTF_8)).isEmpty();
   }
@@ -73,8 +73,8 @@ final class InitDaemonTest {
   void aSocketThatCannotBeReachedIsAnErrorInTheLog() throws IOException {
     Path gone = folder.resolve("gone");
 
-    InitDaemon.tellReady(gone.toString(), log);
-    InitDaemon.tellReady("vsock:2:1", log);
+    SystemdNotifier.tellReady(gone.toString(), log);
+    SystemdNotifier.tellReady("vsock:2:1", log);
 
     assertThat(Files.exists(gone)).isFalse();
     assertThat(written.toString(UTF_8).lines().filter(line -> line.contains("\"error\"")))
@@ -88,7 +88,7 @@ final class InitDaemonTest {
     daemon.bind(new DomainSocketAddress(path.toString()));
     fillQueueOf(path);
 
-    InitDaemon.tellReady(path.toString(), log);
+    SystemdNotifier.tellReady(path.toString(), log);
 
     assertThat(written.toString(UTF_8))
         .contains("failed to notify systemd for readiness", "the socket's queue is full")

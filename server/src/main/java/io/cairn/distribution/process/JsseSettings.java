@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 /**
  * Lifts restrictions of the JDK's TLS that etcd does not have, and that only system properties
  * control. The properties apply to the whole JVM, so an embedded server does not set them.
  */
-final class JsseSettings {
+public final class JsseSettings {
   private JsseSettings() {}
 
   /** Must be called before the first use of TLS. Properties that the operator has set are kept. */
-  static void apply() {
+  public static void apply() {
     // The JDK refuses a server name with an underscore. A member has one certificate, and so has no
     // use for the name.
     setUnlessSet("jdk.tls.server.disableExtensions", "server_name");

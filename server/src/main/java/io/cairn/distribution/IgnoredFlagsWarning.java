@@ -17,11 +17,11 @@ import java.util.TreeSet;
  * Finds addresses that an operator has changed without effect: {@code --initial-cluster} and {@code
  * --initial-advertise-peer-urls} apply only to the first start of a member.
  */
-final class IgnoredOrigin {
+final class IgnoredFlagsWarning {
   /** The default when the options are omitted, which is allowed. */
   private static final String DEFAULT_URL = "http://localhost:2380";
 
-  private IgnoredOrigin() {}
+  private IgnoredFlagsWarning() {}
 
   /**
    * Warns if the configuration names peer URLs that no member has.
@@ -56,7 +56,7 @@ final class IgnoredOrigin {
         "--initial-cluster and --initial-advertise-peer-urls have no effect on a member that has a"
             + " data directory",
         field("ignored", List.copyOf(ignored)),
-        field("members", members.stream().map(IgnoredOrigin::shown).toList()),
+        field("members", members.stream().map(IgnoredFlagsWarning::shown).toList()),
         field(
             "remedy",
             known.containsAll(own)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * install them, can start this server too. It sends one datagram to the socket named in the
  * environment, as in sd_notify(3).
  */
-final class InitDaemon {
+public final class SystemdNotifier {
   /** The environment variable that names the socket; absent if no service manager waits. */
-  static final String VARIABLE = "NOTIFY_SOCKET";
+  public static final String VARIABLE = "NOTIFY_SOCKET";
 
   private static final byte[] READY = "READY=1".getBytes(UTF_8);
 
-  private InitDaemon() {}
+  private SystemdNotifier() {}
 
   /**
    * Reports that the server accepts clients. A failure is only logged: a service manager that waits
@@ -27,7 +27,7 @@ final class InitDaemon {
    *
    * @param address a path, or a name in Linux's abstract namespace prefixed with {@code @}
    */
-  static void tellReady(@Nullable String address, EventLog log) {
+  public static void tellReady(@Nullable String address, EventLog log) {
     if (address == null || address.isEmpty()) {
       return;
     }

@@ -4,6 +4,7 @@ package io.cairn.distribution;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.directory.MemberDirectory;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * member, cluster and backend.
  */
 @Singleton
-final class MemberHome implements AutoCloseable {
+final class DataDirectory implements AutoCloseable {
   private static final int REQUEST_ELECTIONS = 2;
   private static final int REQUEST_MILLIS = 5_000;
 
@@ -53,7 +54,7 @@ final class MemberHome implements AutoCloseable {
   private List<ConfigurationChange> firstEntries = List.of();
 
   @Inject
-  MemberHome(ServerConfig config, FileDisk disk, Rng rng, EventLog log) {
+  DataDirectory(ServerConfig config, FileDisk disk, Rng rng, EventLog log) {
     this.config = config;
     this.disk = disk;
     this.rng = rng;
@@ -70,7 +71,7 @@ final class MemberHome implements AutoCloseable {
    * @throws StartException naming the directory and what is wrong with it
    */
   void open(
-      Founding founding,
+      InitialClusterResolver founding,
       String backend,
       boolean durable,
       ConsensusPlugin consensus,

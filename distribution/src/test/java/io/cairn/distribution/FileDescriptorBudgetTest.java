@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class DescriptorPlanTest {
+final class FileDescriptorBudgetTest {
   /** Java and its libraries have about 90 files open; the log may have 40, two engines 40. */
   private static final int OTHERS = 170;
 
   @ParameterizedTest
   @ValueSource(longs = {400, 1024, 4096, 65_536, 1 << 20})
   void sharesLeaveRoomForEverythingElse(long limit) {
-    DescriptorPlan plan = DescriptorPlan.of(limit);
+    FileDescriptorBudget plan = FileDescriptorBudget.of(limit);
 
     assertThat(plan.clients() + plan.peers() + 2L * plan.engineFiles()).isLessThan(limit - OTHERS);
     assertThatCode(plan::requireEnough).doesNotThrowAnyException();
@@ -24,14 +24,14 @@ final class DescriptorPlanTest {
 
   @Test
   void unlimitedProcessHasBoundsAllTheSame() {
-    DescriptorPlan plan = DescriptorPlan.of(Long.MAX_VALUE);
+    FileDescriptorBudget plan = FileDescriptorBudget.of(Long.MAX_VALUE);
 
-    assertThat(plan).isEqualTo(new DescriptorPlan(Integer.MAX_VALUE, 256, 1000));
+    assertThat(plan).isEqualTo(new FileDescriptorBudget(Integer.MAX_VALUE, 256, 1000));
   }
 
   @Test
   void tooFewDescriptorsAreRefusedWithTheRemedy() {
-    DescriptorPlan plan = DescriptorPlan.of(200);
+    FileDescriptorBudget plan = FileDescriptorBudget.of(200);
 
     assertThatThrownBy(plan::requireEnough)
         .isInstanceOf(StartException.class)

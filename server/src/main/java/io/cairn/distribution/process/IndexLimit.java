@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 import static io.cairn.spi.environment.EventLog.field;
 
@@ -11,7 +11,7 @@ import io.cairn.spi.environment.EventLog;
  * @param systemBytes the memory of the machine or control group; 0 if it is unknown
  * @param budgetBytes the memory budget in effect
  */
-record IndexLimit(long systemBytes, long budgetBytes) {
+public record IndexLimit(long systemBytes, long budgetBytes) {
   /**
    * The index can briefly take three times its size: a large deletion copies the pages that it
    * changes and adds history, and a snapshot is loaded while the old index is still in use.
@@ -31,7 +31,7 @@ record IndexLimit(long systemBytes, long budgetBytes) {
    *
    * @param configured the value of {@code --index-memory-limit}; 0 for the default
    */
-  long bytes(long configured) {
+  public long bytes(long configured) {
     if (configured > 0) {
       return Math.min(configured, BYTES_MAX);
     }
@@ -43,7 +43,7 @@ record IndexLimit(long systemBytes, long budgetBytes) {
   }
 
   /** Warns if the system may kill the member before any of its own limits is reached. */
-  void warnIfShort(long configured, EventLog log) {
+  public void warnIfShort(long configured, EventLog log) {
     long index = bytes(configured);
     if (systemBytes > 0 && systemBytes < budgetBytes + index) {
       log.warn(

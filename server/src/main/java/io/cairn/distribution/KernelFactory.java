@@ -5,6 +5,8 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
+import io.cairn.distribution.process.IndexLimit;
+import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.SystemMemory;
 import io.cairn.environment.ThreadLanes;
@@ -30,13 +32,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Opens the storage engine, and the kernel on it with the state that it has stored. */
-final class KernelOpening {
+final class KernelFactory {
   private static final String NATIVES = "natives";
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final ServerConfig config;
   private final EventLog log;
-  private final MemberHome home;
+  private final DataDirectory home;
   private final FileDisk disk;
   private final ThreadLanes lanes;
   private final TimeSource time;
@@ -47,10 +49,10 @@ final class KernelOpening {
   private final ClientMemory clients;
 
   @Inject
-  KernelOpening(
+  KernelFactory(
       ServerConfig config,
       EventLog log,
-      MemberHome home,
+      DataDirectory home,
       FileDisk disk,
       ThreadLanes lanes,
       TimeSource time,
@@ -72,7 +74,7 @@ final class KernelOpening {
     this.clients = clients;
   }
 
-  Kernel open(StorageBackend backend, MemoryPlan plan, DescriptorPlan descriptors)
+  Kernel open(StorageBackend backend, MemoryPlan plan, FileDescriptorBudget descriptors)
       throws IOException {
     disk.createDirectories(NATIVES);
     Path natives = disk.resolve(NATIVES);
@@ -152,7 +154,7 @@ final class KernelOpening {
         config.limits().txnOperationsMax(),
         plan.quotaBytes(config.limits().quotaBytes()),
         config.cluster().electionMillis(),
-        MemberHome.requestTimeoutMillis(config.cluster()),
+        DataDirectory.requestTimeoutMillis(config.cluster()),
         true,
         KernelOptions.Watch.of(
             (int) (config.limits().progressIntervalNanos() / NANOS_PER_MILLI),

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * @param tls secures the connections to a discovery registry
  * @param stopRequested cancels the wait for other members
  */
-record Founding(
+record InitialClusterResolver(
     String name,
     Origin origin,
     Bootstrap.Inquiry inquiry,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 import static io.cairn.spi.environment.EventLog.field;
 import static java.lang.foreign.ValueLayout.ADDRESS;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>The JDK offers signals only through {@code sun.misc.Signal}, which causes a compiler warning
  * wherever it is named. This class therefore uses reflection.
  */
-final class StopSignal {
+public final class StopSignal {
   private static final int SIGINT = 2;
   private static final int SIGTERM = 15;
 
@@ -36,7 +36,7 @@ final class StopSignal {
   }
 
   /** Catches SIGTERM and SIGINT from now on, even if the parent process ignored them. */
-  static StopSignal install(EventLog log) {
+  public static StopSignal install(EventLog log) {
     StopSignal stop = new StopSignal(log);
     stop.stopOn("TERM", SIGTERM, "terminated");
     stop.stopOn("INT", SIGINT, "interrupt");
@@ -45,17 +45,17 @@ final class StopSignal {
   }
 
   /** Runs {@code action} at each SIGHUP. */
-  void onHangup(Runnable action) {
+  public void onHangup(Runnable action) {
     handle("HUP", action);
   }
 
   /** Completes with the number of the first stop signal. */
-  CompletableFuture<Integer> received() {
+  public CompletableFuture<Integer> received() {
     return received;
   }
 
   /** Terminates the process by the signal that it has received. For PID 1 this has no effect. */
-  void raise() {
+  public void raise() {
     int signal = received.join();
     restoreDefault(signal);
     // The JDK raises only the signals that it handles.

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The HTTP/1.1 endpoints that the peer port serves to scripts and installers. */
 @ThreadSafe
-public interface PeerPages {
+public interface PeerHttpEndpoints {
   /**
    * The handlers of a new connection, for the end of its pipeline. They must not block.
    *

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 import io.cairn.spi.environment.EventLog;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -21,7 +21,7 @@ import java.util.logging.SimpleFormatter;
  * logged only at debug level even if gRPC warns of them, because operators cannot act on them.
  * <b>Threads.</b> Any.
  */
-final class LibraryLog extends Handler {
+public final class LibraryLog extends Handler {
   private final EventLog log;
   private final Formatter text = new SimpleFormatter();
 
@@ -30,7 +30,7 @@ final class LibraryLog extends Handler {
   }
 
   /** Directs the log messages of libraries to {@code log} only. */
-  static void install(EventLog log) {
+  public static void install(EventLog log) {
     Logger root = Logger.getLogger("");
     for (Handler other : root.getHandlers()) {
       root.removeHandler(other);

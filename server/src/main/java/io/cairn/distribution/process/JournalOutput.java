@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,9 +13,9 @@ import java.util.List;
  * Writes log lines to systemd's journal with the priority of their level, so that {@code journalctl
  * -p warning} works. Lines that the journal rejects go to {@code fallback}.
  */
-final class JournalOutput extends OutputStream {
+public final class JournalOutput extends OutputStream {
   /** The socket of the journal's native protocol. */
-  static final String SOCKET = "/run/systemd/journal/socket";
+  public static final String SOCKET = "/run/systemd/journal/socket";
 
   /** The level markers at the start of a line, and their syslog(3) priorities. */
   private static final List<Priority> PRIORITIES =
@@ -35,7 +35,7 @@ final class JournalOutput extends OutputStream {
 
   private record Priority(String level, int number) {}
 
-  JournalOutput(String socket, OutputStream fallback) {
+  public JournalOutput(String socket, OutputStream fallback) {
     this.socket = socket;
     this.fallback = fallback;
   }

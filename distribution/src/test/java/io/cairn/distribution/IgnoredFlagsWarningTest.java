@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-final class IgnoredOriginTest {
+final class IgnoredFlagsWarningTest {
   private static final String OLD = "http://10.0.0.1:2380";
   private static final String NEW = "http://10.0.0.9:2380";
   private static final List<Member> MEMBERS =
@@ -52,7 +52,7 @@ final class IgnoredOriginTest {
       Map<String, List<String>> initial, String advertised, List<Member> members) {
     ByteArrayOutputStream written = new ByteArrayOutputStream();
     EventLog log = new JsonEventLog(List.of(written), EventLog.Level.INFO, JsonEventLog.Form.JSON);
-    IgnoredOrigin.warn(
+    IgnoredFlagsWarning.warn(
         "a",
         new Origin(initial, false, "t", List.of(advertised)),
         0xa1,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.process;
 
 import io.cairn.environment.SystemMemory;
 import io.cairn.kernel.options.KernelOptions;
@@ -23,7 +23,7 @@ import io.cairn.kernel.options.KernelOptions;
  * @param dataBytesMax the largest quota that memory permits; {@link Long#MAX_VALUE} if the data is
  *     on disk
  */
-record MemoryPlan(
+public record MemoryPlan(
     KernelOptions.Memory kernel,
     long unflushedBytes,
     long engineBytes,
@@ -57,14 +57,14 @@ record MemoryPlan(
    * Whether the heap is clearly smaller than half of the budget. The JVM may report a few percent
    * less than it was given.
    */
-  static boolean isHeapSmallFor(long heapBytes, long budgetBytes) {
+  public static boolean isHeapSmallFor(long heapBytes, long budgetBytes) {
     return heapBytes < budgetBytes / 2 - budgetBytes / 16;
   }
 
   /**
    * Divides {@code budgetBytes}. If that is 0, the budget is derived from {@code largestHeapBytes}.
    */
-  static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
+  public static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
     long budget = budgetBytes == 0 ? largestHeapBytes * 2 : budgetBytes;
     long heapBytes = Math.min(largestHeapBytes, budget / 2);
     long engineBytesMax = budget / 4;
@@ -88,7 +88,7 @@ record MemoryPlan(
    * Writes are refused once the data fills a third of the heap, because a full heap terminates the
    * process, and a value just over 1 MiB occupies a whole 2 MiB region.
    */
-  static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
+  public static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);
     return new MemoryPlan(
         new KernelOptions.Memory(plan.kernel.recentBytes(), plan.kernel.cacheBytes() / 4),
@@ -105,7 +105,7 @@ record MemoryPlan(
    * borrowedBytes} included. It is a quarter of the system's memory, provided that another quarter
    * stays available to other processes and to the rest of this one.
    */
-  static long spareBytes(SystemMemory system, long borrowedBytes) {
+  public static long spareBytes(SystemMemory system, long borrowedBytes) {
     long quarter = system.totalBytes() / 4;
     return Math.clamp(borrowedBytes + system.availableBytes() - quarter, 0, quarter);
   }
@@ -115,7 +115,7 @@ record MemoryPlan(
    *
    * @param configured 0 for the default, negative for none
    */
-  long quotaBytes(long configured) {
+  public long quotaBytes(long configured) {
     long wanted =
         configured == 0
             ? KernelOptions.DEFAULT_QUOTA_BYTES

@@ -12,7 +12,7 @@ import io.cairn.spi.storage.StorageOptions;
  * @param peers how many connections other members may have to this one
  * @param engineFiles how many data files a storage engine may keep open
  */
-record DescriptorPlan(int clients, int peers, int engineFiles) {
+record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   /**
    * Descriptors for the JVM, its libraries, event loops and the event log; about 90 after startup.
    */
@@ -48,16 +48,16 @@ record DescriptorPlan(int clients, int peers, int engineFiles) {
   private static final int SHARE = 16;
 
   /** The plan for a server that has the process to itself. */
-  static DescriptorPlan ofThisProcess() {
+  static FileDescriptorBudget ofThisProcess() {
     return of(ProcessLimits.openFiles());
   }
 
   /** Divides {@code openFilesMax}; with too few, clients get none. */
-  static DescriptorPlan of(long openFilesMax) {
+  static FileDescriptorBudget of(long openFilesMax) {
     int engineFiles =
         Math.clamp(openFilesMax / SHARE, StorageOptions.OPEN_FILES_MIN, ENGINE_FILES_MAX);
     int peers = Math.clamp(openFilesMax / SHARE, PEERS_MIN, PEERS_MAX);
-    return new DescriptorPlan(
+    return new FileDescriptorBudget(
         Math.clamp(openFilesMax - reserved(engineFiles, peers), 0, Integer.MAX_VALUE),
         peers,
         engineFiles);

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The process and its JVM: signals, systemd, the logs of libraries, and the division of memory.
+ * This package knows nothing of a member's start. Start reading at {@link
+ * io.cairn.distribution.process.MemoryPlan}.
+ */
+@NullMarked
+package io.cairn.distribution.process;
+
+import org.jspecify.annotations.NullMarked;
