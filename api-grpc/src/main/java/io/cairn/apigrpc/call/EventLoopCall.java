@@ -81,7 +81,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   /** Detects a stalled client while a large response is being sent. */
   private @Nullable StalledClientCheck stalledCheck;
 
-  public EventLoopCall(
+  @SuppressWarnings("this-escape") // The caller only stores the reference.
+  protected EventLoopCall(
       CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata metadata) {
     RequestMetadata.Headers headers = RequestMetadata.of(call, metadata);
     this.environment = environment;
