@@ -100,7 +100,7 @@ abstract sealed class TreeCursor implements Cursor {
       return to.isEmpty() || key.compareTo(to) < 0;
     }
 
-    /** Moves to the first entry that is not below {@code key}, or that is above it. */
+    /** Moves to the first entry at or after {@code key}; strictly after it if {@code above}. */
     private void seek(Bytes key, boolean above) {
       Node node = tree.root();
       Node after = null; // the subtree that follows the current one

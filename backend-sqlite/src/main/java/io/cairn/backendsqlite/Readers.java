@@ -23,7 +23,7 @@ final class Readers implements AutoCloseable {
     this.file = file;
   }
 
-  /** A session at the state of the last commit that has returned. */
+  /** Returns a session whose transaction sees the last completed commit. */
   Session begin() throws SQLException {
     Session session = borrow();
     boolean begun = false;

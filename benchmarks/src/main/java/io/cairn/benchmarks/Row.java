@@ -36,7 +36,11 @@ record Row(Kind kind, int size, int inFlight) {
     START(Unit.SECONDS, false, false, "start to first put"),
     FIRST(Unit.PER_SECOND, true, true, "first puts after start"),
     SECOND(Unit.PER_SECOND, true, true, "put, in that second after start"),
-    GETSECOND(Unit.PER_SECOND, true, true, "get through all members, in that second after restart"),
+    GETSECOND(
+        Unit.PER_SECOND,
+        true,
+        true,
+        "get through all members, in the given second after a restart"),
     STOP(Unit.MILLISECONDS, false, true, "longest time without a response, put"),
     PUT(Unit.PER_SECOND, false, true, "put"),
     ALLPUT(Unit.PER_SECOND, false, true, "put, through all members"),

@@ -189,7 +189,7 @@ final class DataDirectory implements AutoCloseable {
       throws IOException {
     if (found.boot() == 0) {
       log.warn(
-          "the first start of this member has failed; it begins anew, with the present options",
+          "the first start of this member failed; starting again with the current options",
           field("data-dir", config.dataDir().toString()));
       return true;
     }
@@ -202,7 +202,7 @@ final class DataDirectory implements AutoCloseable {
     }
     if (!durable && isForgotten(found, backend, stoppedMember)) {
       log.warn(
-          "the storage backend has kept nothing of the last start; the member begins anew",
+          "the storage backend keeps no data across restarts; starting as a new member",
           field("backend", backend),
           field("data-dir", config.dataDir().toString()));
       return true;

@@ -229,8 +229,8 @@ public final class Server {
     long heapBytes = Runtime.getRuntime().maxMemory();
     if (MemoryPlan.isHeapSmallFor(heapBytes, config.memoryBytes())) {
       log.warn(
-          "the Java heap has less than half of --memory-budget; its size is taken from the flag or"
-              + " ETCD_MEMORY_BUDGET, not from the configuration file",
+          "the Java heap is less than half of --memory-budget; the launcher reads the "
+              + "budget from the flag or ETCD_MEMORY_BUDGET, not from the configuration file",
           field("heap-bytes", heapBytes),
           field("memory-budget-bytes", config.memoryBytes()));
     }
@@ -305,7 +305,8 @@ public final class Server {
     }
     if (!differing.isEmpty()) {
       throw new StartException(
-          "%s found data inconsistency with peers %s; if most members agree with them, remove this one, add it again and start it with an empty data directory"
+          ("%s found data inconsistency with peers %s; if a majority agrees with those peers,"
+                  + " remove this one, add it again and start it with an empty data directory")
               .formatted(id, differing.stream().map(MemberIds::text).toList()));
     }
     log.info("initial corruption checking passed; no corruption", field("local-member-id", id));
@@ -323,7 +324,7 @@ public final class Server {
       var _ = CompletableFuture.anyOf(announced, departed, stopping).get();
       return announced.isDone() && !departed.isDone();
     } catch (ExecutionException e) {
-      throw new StartException("the member could not publish itself: " + e.getCause(), e);
+      throw new StartException("the member could not publish its attributes: " + e.getCause(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StartException("the start was interrupted", e);

@@ -32,7 +32,8 @@ final class ChainVerifier {
     CLIENT(KeyPurposeId.id_kp_clientAuth, "clientAuth"),
     SERVER(KeyPurposeId.id_kp_serverAuth, "serverAuth");
 
-    @SuppressWarnings("ImmutableEnumChecker") // It is immutable, but not annotated.
+    @SuppressWarnings(
+        "ImmutableEnumChecker") // The field is immutable, but its type is not annotated.
     private final KeyPurposeId purpose;
 
     private final String label;

@@ -33,7 +33,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 final class Http1Response implements SocketSink {
   /** The connection that the response belongs to. */
   interface Owner {
-    /** The operating system has accepted the whole response. */
+    /** Called when the operating system has accepted the whole response. */
     void written();
 
     /** Hands the connection over to a WebSocket, and returns its sink. */

@@ -333,7 +333,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
         || (state == State.RECEIVING && !inFlight.request.response().hasBegun());
   }
 
-  /** The server is stopping. A response in flight may finish first. */
+  /** Called when the server is stopping. A response in flight may finish first. */
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     if (state == State.IDLE) {

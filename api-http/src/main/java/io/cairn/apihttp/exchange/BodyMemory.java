@@ -129,7 +129,10 @@ public final class BodyMemory {
     }
   }
 
-  /** The whole body has arrived. The caller now charges the request that it decodes from it. */
+  /**
+   * Called when the whole body has arrived. The caller now charges the request that it decodes from
+   * it.
+   */
   public void complete() {
     charge.close();
     login = null;

@@ -19,12 +19,12 @@ public interface Exchange {
     return false;
   }
 
-  /** The socket accepts more output. */
+  /** Called when the socket accepts more output. */
   default void writable() {}
 
-  /** The response has been written completely. */
+  /** Called when the response has been written completely. */
   default void completed() {}
 
-  /** The connection closed before the response was written completely. */
+  /** Called when the connection closed before the response was written completely. */
   default void cancelled() {}
 }

@@ -352,7 +352,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     output.release();
     bodyMemory.release();
     if (timer != null) {
-      timer.cancel(false); // It may be hours away, and would keep this call in memory.
+      timer.cancel(
+          false); // The deadline may be hours away, and its timer would keep this call in memory.
     }
   }
 }

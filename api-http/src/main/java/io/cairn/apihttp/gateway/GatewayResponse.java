@@ -151,7 +151,7 @@ final class GatewayResponse {
     }
   }
 
-  /** The client accepts more output. */
+  /** Called when the client accepts more output. */
   void writable() {
     writeUnlessBusy();
     tellIfReady();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Members 1 to n of a new cluster, in a virtual world of their own. */
+/** Members 1 to n of a new cluster, with their own virtual time, disks and network. */
 final class Cluster {
   static final int HEARTBEAT_MILLIS = 100;
   static final int ELECTION_MILLIS = 1_000;
@@ -20,7 +20,7 @@ final class Cluster {
   static final int WAITING_MAX = 200;
   static final int WAITING_BYTES_MAX = 1 << 20;
 
-  /** Ample for several failed elections in a row. */
+  /** Long enough for several failed elections in a row. */
   static final int PATIENCE_MILLIS = 60_000;
 
   private final ConsensusFixture fixture;
@@ -84,7 +84,7 @@ final class Cluster {
     return members.getFirst();
   }
 
-  /** A text that no other command has. */
+  /** Returns a payload that no other command has. */
   String newText() {
     return "c" + commands++;
   }
@@ -93,10 +93,10 @@ final class Cluster {
     return members.stream().filter(Member::isRunning).toList();
   }
 
-  /** A member that leads and that most members follow, after waiting for one. */
+  /** Waits for a leader that a majority follows, and returns it. */
   Member leader() {
     if (!world.runUntil(() -> findLeader().isPresent(), PATIENCE_MILLIS)) {
-      throw new AssertionError("no member leads after %d ms".formatted(PATIENCE_MILLIS));
+      throw new AssertionError("no leader was elected within %d ms".formatted(PATIENCE_MILLIS));
     }
     return findLeader().orElseThrow();
   }

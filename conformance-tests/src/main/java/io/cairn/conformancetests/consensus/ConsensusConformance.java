@@ -167,7 +167,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
       assertThat(before.isApplied()).isTrue();
       assertThat(command.isApplied()).as(command.toString()).isFalse();
-      assertThat(member.isRunning()).as("goes on").isFalse();
+      assertThat(member.isRunning()).as("the member keeps running").isFalse();
     }
 
     @Test
@@ -239,7 +239,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
   @Nested
   @TestsRule({ConsensusRules.C13, ConsensusRules.C14, ConsensusRules.C15})
-  @DisplayName("C13 to C15 a member whose next entry is truncated receives the whole state")
+  @DisplayName("C13 to C15 a member whose next entry is truncated receives a snapshot")
   class States {
     private final Cluster cluster = clusterOf(3);
 
@@ -258,7 +258,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
     private void assertTheStateArrived(Member behind) {
       assumeThat(behind.machine().installs())
-          .as("the engine still had every entry, so that no state was sent")
+          .as("the engine still had every entry, so that no snapshot was sent")
           .isPositive();
       assertThat(behind.machine().applied()).isEqualTo(cluster.ledger().texts());
     }

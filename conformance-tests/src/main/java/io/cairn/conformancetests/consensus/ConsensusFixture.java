@@ -18,9 +18,9 @@ public interface ConsensusFixture {
   String SHARED_LOG = "shared-log";
 
   /**
-   * A member that has not started. It must use nothing outside of the surroundings, and should keep
-   * few log entries for others, a few hundred at most: only then do members that were down need a
-   * snapshot, which C13 to C15 test.
+   * Creates a member without starting it. It must use nothing outside {@code surroundings}. It
+   * should keep at most a few hundred log entries for other members, so that a member that was down
+   * needs a snapshot, which C13 to C15 test.
    */
   Consensus member(ConsensusOptions options, Surroundings surroundings);
 

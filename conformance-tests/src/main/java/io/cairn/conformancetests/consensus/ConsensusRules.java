@@ -24,7 +24,7 @@ final class ConsensusRules {
   static final String C15 = "C15";
   static final String C16 = "C16";
 
-  /** Not a separate rule: a failure under random faults may concern any rule. */
+  /** This is not a separate rule: a failure under random faults may concern any rule. */
   static final String ALL = "C1-C16";
 
   static final Catalogue CATALOGUE =
@@ -36,11 +36,11 @@ final class ConsensusRules {
                       "an entry is applied only when it is committed and durable, in index order,"
                           + " without gaps or repetition, beginning after the applied point")
                   .withMistake(
-                      "entries are handed on when they are committed, before this"
-                          + " member has synced them, or again after a restart, because the"
-                          + " applied point that the state machine named is not the start")
+                      "entries are applied before this member has synced them, or are "
+                          + "applied again after a restart because the engine ignores the state "
+                          + "machine's applied point")
                   .withUntested(
-                      "that in a cluster it is durable on this member and not on a quorum alone"),
+                      "that an entry is durable on this member too, and not only on a " + "quorum"),
               Rule.must(C2, "all members apply the same entry at the same index")
                   .withMistake(
                       "a vote or an entry was acknowledged before it was synced, so"
@@ -50,8 +50,8 @@ final class ConsensusRules {
                       "a proposal enters the log at most once; its object is returned on its member"
                           + " only, or is dropped, once, and not both")
                   .withMistake(
-                      "a forwarded proposal is sent again after a lost answer, or a"
-                          + " proposal is dropped and its entry still returns its object"),
+                      "a forwarded proposal is sent again after a lost response, or a "
+                          + "proposal is dropped and its entry still returns its object"),
               Rule.must(C4, "a proposal dropped for any reason but a timeout is never applied")
                   .withMistake(
                       "a proposal is dropped with another reason although it may be"
@@ -91,38 +91,37 @@ final class ConsensusRules {
                   .withUntested("that it is the same lane each time"),
               Rule.must(C10, "the log is truncated only at or below the durable index")
                   .withMistake(
-                      "the log is truncated by what is applied; what counts is"
-                          + " durableIndex of the state machine"),
+                      "the log is truncated up to the applied index instead of the state "
+                          + "machine's durableIndex"),
               Rule.must(
                       C11,
                       "after a failed sync of the log the member ends and acknowledges nothing")
                   .withMistake(
-                      "a failed sync is tried again: what the disk holds is not known"
-                          + " from then on")
-                  .withUntested("failed writes, and damage of what was written"),
+                      "a failed sync is retried, although the content of the disk is "
+                          + "unknown after it")
+                  .withUntested("failed writes, and corruption of written data"),
               Rule.must(
                       C12,
                       "after stop has returned the state machine is not called, and pending"
                           + " proposals have been dropped")
                   .withMistake(
-                      "stop does not wait for the lane that applies, or leaves"
-                          + " proposals without an answer"),
+                      "stop does not wait for the apply lane, or leaves proposals pending"),
               Rule.must(
                       C13,
-                      "a member whose next entry is truncated receives the whole state: all parts,"
+                      "a member whose next entry is truncated receives a snapshot: all parts,"
                           + " in order, each once")
                   .withMistake(
-                      "a transfer begins anew after an interruption and repeats"
-                          + " parts; it goes on at resumeFrom"),
+                      "an interrupted transfer starts over and repeats parts; it must "
+                          + "continue at resumeFrom"),
               Rule.must(C14, "the received state is the one after the entry at its point")
                   .withMistake(
-                      "the state is read while entries are applied, and its point is"
-                          + " that of the beginning"),
+                      "the snapshot is read while entries are applied, but reports the "
+                          + "point at which it began"),
               Rule.must(
                       C15, "a state is installed only above what is applied, before later entries")
                   .withMistake(
-                      "later entries are applied before the state is installed, or an"
-                          + " older state replaces a newer one")
+                      "later entries are applied before the snapshot is installed, or an "
+                          + "older snapshot replaces a newer one")
                   .withUntested(
                       "a crash between the log's record and the installation: how the state machine"
                           + " learns of the record is not part of the contract"),
@@ -138,8 +137,8 @@ final class ConsensusRules {
                       "all rules under random proposals, reads, crashes, power cuts, partitions,"
                           + " loss")
                   .withMistake(
-                      "something that must survive a crash is used or sent before it"
-                          + " is synced; the seed in the name of the test repeats it")));
+                      "something that must survive a crash is used or sent before it is "
+                          + "synced; replay the test with the seed in its name")));
 
   private ConsensusRules() {}
 }

@@ -80,12 +80,12 @@ final class Member {
   private Running require() {
     Running present = running;
     if (present == null) {
-      throw new AssertionError("member %d does not run: %s".formatted(id, exitReason));
+      throw new AssertionError("member %d is not running: %s".formatted(id, exitReason));
     }
     return present;
   }
 
-  /** The message with which the engine ended the process, or null. */
+  /** The message with which the engine exited the process, or null. */
   @Nullable String exitReason() {
     return exitReason;
   }
@@ -144,7 +144,7 @@ final class Member {
     return propose(cluster.newText());
   }
 
-  /** Proposes something longer. */
+  /** Proposes a command of the given length. */
   Command propose(int characters) {
     String text = cluster.newText();
     return propose(text + "x".repeat(Math.max(0, characters - text.length())));
@@ -191,7 +191,7 @@ final class Member {
     start();
   }
 
-  /** Stops in order, on another thread, because the lanes run on this one. */
+  /** Stops the member gracefully. That needs another thread, because the lanes run on this one. */
   RecordingMachine stop() throws InterruptedException {
     Running last = require();
     Thread stopping = Thread.ofVirtual().start(last.consensus::stop);
@@ -205,7 +205,7 @@ final class Member {
     return last.machine;
   }
 
-  /** The process has stopped: its lanes and timers end. */
+  /** Cancels the lanes and timers of a process that has stopped. */
   void leave() {
     Running last = require();
     last.end();

@@ -67,7 +67,7 @@ abstract class ProposalRules {
     return commands;
   }
 
-  /** Proposes so many bytes that a log that is compacted by files has several of them. */
+  /** Proposes enough data to fill several files of a log that is compacted file by file. */
   static void proposeMuch(Member member, int count) {
     for (int i = 0; i < count; i++) {
       member.propose(MANY_CHARACTERS);
@@ -351,7 +351,7 @@ abstract class ProposalRules {
           .allMatch(command -> command.drops().equals(List.of(DropReason.OVERLOADED)));
       assertThat(cluster.ledger().appliedThoughDropped()).isEmpty();
       assertThat(converged).isTrue();
-      assertThat(later.isApplied()).as("there is room again").isTrue();
+      assertThat(later.isApplied()).as("proposals are accepted again").isTrue();
     }
 
     @Test

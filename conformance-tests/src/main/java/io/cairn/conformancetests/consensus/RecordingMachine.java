@@ -45,7 +45,7 @@ final class RecordingMachine implements StateMachine {
     }
   }
 
-  /** The data that survives the end of a process. */
+  /** The data that survives an exit of the process. */
   static final class Storage {
     private State durable = State.EMPTY;
     private List<Bytes> parts = List.of();
@@ -173,7 +173,7 @@ final class RecordingMachine implements StateMachine {
     called("leadership", () -> known = leadership);
   }
 
-  /** Who leads, as the engine has said last. */
+  /** The leadership that the engine reported last. */
   Leadership known() {
     return known;
   }
@@ -210,7 +210,10 @@ final class RecordingMachine implements StateMachine {
     return new Sink();
   }
 
-  /** One part for each text, and the point as the last one; each begins with its number. */
+  /**
+   * Sends one part per payload, followed by a part with the applied point. Each part begins with
+   * its number.
+   */
   private final class Source implements SnapshotSource {
     private int next;
     private AppliedPoint end = AppliedPoint.ZERO;
@@ -239,7 +242,7 @@ final class RecordingMachine implements StateMachine {
     @Override
     public AppliedPoint point() {
       if (end.index() == 0) {
-        throw new IllegalStateException("not all parts have been taken");
+        throw new IllegalStateException("not all parts have been received");
       }
       return end;
     }
@@ -262,7 +265,7 @@ final class RecordingMachine implements StateMachine {
       if (StatePart.number(part) != parts.size()) {
         ledger.breach(
             ConsensusRules.C13,
-            "part %d of a state arrives as number %d"
+            "part %d of a snapshot arrived as number %d"
                 .formatted(StatePart.number(part), parts.size()));
       }
       parts.add(part);
@@ -283,12 +286,12 @@ final class RecordingMachine implements StateMachine {
         }
       }
       if (reached.index() == 0) {
-        ledger.breach(ConsensusRules.C13, "a state is said to be complete without its last part");
+        ledger.breach(ConsensusRules.C13, "a snapshot was completed without its last part");
       }
       if (!texts.equals(ledger.textsUpTo(reached.index()))) {
         ledger.breach(
             ConsensusRules.C14,
-            "the state at %d has %d texts, the history has %d"
+            "the snapshot at %d has %d entries, but the history has %d"
                 .formatted(
                     reached.index(), texts.size(), ledger.textsUpTo(reached.index()).size()));
       }
@@ -304,7 +307,7 @@ final class RecordingMachine implements StateMachine {
             if (whole.point.index() <= point.index()) {
               ledger.breach(
                   ConsensusRules.C15,
-                  "a state at %d is installed over %d"
+                  "a snapshot at %d is installed over applied index %d"
                       .formatted(whole.point.index(), point.index()));
             }
             storage.durable = whole;

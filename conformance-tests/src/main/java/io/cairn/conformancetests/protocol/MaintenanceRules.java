@@ -99,7 +99,7 @@ final class MaintenanceRules {
 
   @Test
   @TestsRule("MAINT-5")
-  @RuleText("a hash has its revision")
+  @RuleText("a hash response contains the hashed revision")
   void hashHasItsRevision(Client client) {
     long revision = client.put(client.key("a"), "1").getHeader().getRevision();
 

@@ -26,7 +26,10 @@ final class Attendance {
   private final Map<Long, Sighting> members = new ConcurrentHashMap<>();
   private volatile long observedNanos;
 
-  /** Members count as absent, and observation as interrupted, after {@code gapNanos}. */
+  /**
+   * A member that is silent for {@code gapNanos} counts as absent. A gap of that length in this
+   * member's own observation counts as an interruption.
+   */
   Attendance(long gapNanos) {
     this.gapNanos = gapNanos;
   }

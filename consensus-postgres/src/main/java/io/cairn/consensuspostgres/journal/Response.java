@@ -33,7 +33,12 @@ public record Response(
     public static final Receipt NONE = new Receipt(0, 0, 0);
   }
 
-  /** A member holds the log up to {@code held}. Each of its exchanges changes {@code beat}. */
+  /**
+   * The presence of a member.
+   *
+   * @param beat a value that changes with each of the member's exchanges
+   * @param held the index up to which the member holds the log
+   */
   public record Presence(long member, long beat, long held) {}
 
   /** The encoded entries from index {@code first} on. */

@@ -155,7 +155,7 @@ public final class RaftCore {
       case Message.TimeoutNow _ -> elections.onTimeoutNow();
       case Message.ReadIndexRequest request -> readIndexForOther(request);
       case Message.ReadIndexResponse response -> readIndexAnswered(response);
-      case Message.StaleTerm _ -> {} // Its term was handled above.
+      case Message.StaleTerm _ -> {} // The message's term was handled above.
     }
   }
 

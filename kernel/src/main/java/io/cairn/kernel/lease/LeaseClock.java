@@ -190,7 +190,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
         return;
       }
       waiting = deadline.waiting;
-      // Its check stays in the heap until it is due; see due. A client that grants and revokes long
+      // The lease's check stays in the heap until it is due. A client that grants and revokes long
       // leases in a loop would fill the heap, so stale checks are removed when they outnumber the
       // leases.
       if (checks.size() > 2 * deadlines.size() + Scale.count(SPREAD_FROM)) {

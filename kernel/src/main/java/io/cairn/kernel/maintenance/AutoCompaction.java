@@ -36,7 +36,7 @@ public final class AutoCompaction {
   /** A policy that chooses the compact revision. */
   @OnLane("maintenance")
   private interface Policy {
-    /** Its name in the log. */
+    /** The name of the policy in the log. */
     String name();
 
     /** The time until {@link #wanted} is called again. */

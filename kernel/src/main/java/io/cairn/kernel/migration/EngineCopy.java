@@ -43,7 +43,7 @@ public final class EngineCopy {
   /** Called after each batch with the progress. */
   @FunctionalInterface
   public interface Progress {
-    /** {@code rows} rows with {@code bytes} bytes of keys and values are done. */
+    /** Reports that {@code rows} rows, with {@code bytes} bytes of keys and values, are done. */
     void at(long rows, long bytes);
   }
 

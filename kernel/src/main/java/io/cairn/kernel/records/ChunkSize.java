@@ -34,7 +34,7 @@ final class ChunkSize {
   /** The length for a record of {@code bytes}that exceeds the usual chunk of its owner. */
   static int forLarge(int bytes) {
     if (bytes <= USUAL) {
-      return bytes; // Its owner's chunks are smaller than a region.
+      return bytes; // The owner's chunks are smaller than a region.
     }
     long regions = ((long) bytes + HEADER + REGION - 1) / REGION;
     return (int) Math.min(regions * REGION - HEADER, Integer.MAX_VALUE - HEADER);

@@ -22,7 +22,7 @@ public final class MemberStatus {
   /** Called for each change, on the apply lane; must be short. */
   @FunctionalInterface
   public interface Listener {
-    /** The leader has changed, or there is none. */
+    /** Called when the leader has changed, or there is none. */
     void leadership(Leadership leadership);
   }
 
@@ -85,7 +85,10 @@ public final class MemberStatus {
     learnerServesReads = true;
   }
 
-  /** The check that precedes the requests that a learner serves. */
+  /**
+   * Refuses a caller that requires a leader while there is none. Requests that a learner serves get
+   * only this check.
+   */
   public @Nullable Reason rejectionWithoutLeader(Caller caller) {
     return caller.requireLeader() && leadership.leader() == 0 ? new Reason.NoLeader() : null;
   }
@@ -106,7 +109,7 @@ public final class MemberStatus {
     }
   }
 
-  /** A new configuration is in effect. Apply lane. */
+  /** Called on the apply lane when a new configuration takes effect. */
   public void configuration(Configuration configuration) {
     learner = configuration.isLearner(memberId);
   }

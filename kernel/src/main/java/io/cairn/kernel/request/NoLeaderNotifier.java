@@ -38,7 +38,7 @@ public final class NoLeaderNotifier {
     this.electionNanos = electionMillis * 1_000_000L;
   }
 
-  /** Starts. */
+  /** Starts the periodic check for a leader. */
   public void start() {
     lane.execute(this::checkLater);
   }

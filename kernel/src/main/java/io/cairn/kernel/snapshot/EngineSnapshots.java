@@ -171,7 +171,7 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
     try {
       removal.run();
     } catch (StorageException e) {
-      // It only wastes space; the next start tries again.
+      // The leftover engine only wastes space; the next start tries again.
       log.warn("failed to remove a replaced engine", field("error", e.toString()));
     }
   }

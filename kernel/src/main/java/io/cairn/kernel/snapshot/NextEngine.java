@@ -90,11 +90,11 @@ final class NextEngine {
   enum Remains {
     /** The next transfer resumes in it. */
     KEPT,
-    /** It has failed; its content is known after it has been opened again. */
+    /** The engine has failed. Its content is known only after it has been reopened. */
     CLOSED,
-    /** Its content cannot be used. */
+    /** The engine's content cannot be used. */
     DISCARDED,
-    /** It has filled the disk. */
+    /** The engine has filled the disk. */
     FULL
   }
 

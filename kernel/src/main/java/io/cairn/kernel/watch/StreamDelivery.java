@@ -100,7 +100,7 @@ final class StreamDelivery {
   void add(Watcher watcher, long revision) {
     watchers.put(watcher.id, watcher);
     if (watcher.next > revision) {
-      // The hub notes its events, so a compaction that was published since does not concern it.
+      // The hub queues this watcher's events, so a later compaction does not affect it.
       return;
     }
     long compactRevision = statePublisher.state().compactRevision();

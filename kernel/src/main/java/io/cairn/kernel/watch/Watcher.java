@@ -51,7 +51,7 @@ final class Watcher {
 
   // Guarded by the stream's lock.
 
-  /** The first revision that the apply lane notes. */
+  /** The first revision from which the apply lane queues events for this watcher. */
   long liveFrom;
 
   /** Whether the stream's queue holds the watcher. */

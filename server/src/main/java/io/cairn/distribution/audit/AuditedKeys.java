@@ -162,7 +162,7 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
                 result != null && result.results().get(i) instanceof TxnResult own ? own : null,
                 told);
         case Operation.Missing _ -> {
-          // It does nothing.
+          // The operation does nothing.
         }
       }
     }

@@ -34,7 +34,7 @@ final class ObservedConsensus implements Consensus {
   private final CoverageCounters coverageCounters;
   private final SimulatedCluster cluster;
 
-  // What the state machine of this process has been told.
+  // The terms in which this process was told that it is the leader.
   private final Set<Long> ledTerms = new TreeSet<>();
   private long leadsIn;
   private long appliedTerm;
@@ -188,7 +188,7 @@ final class ObservedConsensus implements Consensus {
       boolean accepted = machine.applyChange(entry, change);
       coverageCounters.count(accepted ? "changes applied" : "changes refused at apply");
       if (accepted) {
-        // The membership as applied, from which the next start begins.
+        // Tracks the applied membership, from which the next process starts.
         configuration = after(configuration, change);
         invariants.changed(entry.index(), configuration);
       }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 @OnLane("simulation")
 final class Repairs {
-  /** How often a removed member may be started again for the sake of the others. */
+  /** How often a removed member may be restarted because the others need its vote. */
   private static final int BROUGHT_BACK_MAX = 3;
 
   private final SimulatedCluster cluster;
@@ -51,9 +51,9 @@ final class Repairs {
   }
 
   /**
-   * Breaks a member that is not repaired: stopped, or disconnected in one direction or both. It is
-   * never reachable by only a part of the majority, because with it a leader could stay that the
-   * others never hear.
+   * Keeps a member broken: it is stopped, or disconnected in one or both directions. It is never
+   * reachable from only part of the majority, because it could then sustain a leader that the
+   * others never hear from.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);
@@ -83,11 +83,11 @@ final class Repairs {
   }
 
   /**
-   * A pending membership change may be applied while a majority of the former voters is repaired;
-   * and a member that has not applied a change yet needs a majority of the voters before it. Then
-   * more members are repaired, until there is one.
+   * Repairs more members until a majority exists again. That can be necessary because a pending
+   * membership change may be applied after the repair, and because a member that has not applied a
+   * change needs a majority of the previous voters.
    *
-   * @return whether that was needed, so that waiting may start again
+   * @return whether any member was repaired, in which case the timeout restarts
    */
   boolean repairMoreIfNeeded() {
     if (bringBackIfNeeded()) {
@@ -219,7 +219,7 @@ final class Repairs {
 
   /**
    * Whether every member whose directory was wiped or replaced by an older copy has been refused
-   * and has ended itself. Starts wiped ones that are down.
+   * and has exited. Starts wiped ones that are down.
    */
   boolean areOutdatedRefused() {
     Configuration newest = newestConfiguration();

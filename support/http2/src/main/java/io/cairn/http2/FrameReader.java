@@ -228,7 +228,7 @@ final class FrameReader {
         requireSize(length == PRIORITY_BYTES);
       }
       case Frames.GOAWAY -> {
-        // It forbids further streams, and neither side here opens any.
+        // GOAWAY forbids further streams, and neither side here opens any.
         require(stream == 0, "GOAWAY on a stream");
         requireSize(length >= 2 * Integer.BYTES);
       }

@@ -20,13 +20,13 @@ import java.util.List;
 final class Outbox {
   /** The outcome of adding a frame. */
   enum Outcome {
-    /** It was queued, and the loop will send it. */
+    /** The frame was queued, and the loop will send it. */
     QUEUED,
-    /** It was queued, and the loop has to be woken. */
+    /** The frame was queued, and the loop has to be woken. */
     QUEUED_FIRST,
-    /** It was dropped. */
+    /** The frame was dropped. */
     DROPPED,
-    /** It was dropped, and the loop has to report it. */
+    /** The frame was dropped, and the loop has to report that. */
     DROPPED_FIRST
   }
 

@@ -74,7 +74,8 @@ final class PeerPort {
 
   /** Counts a connection that has just been accepted, and evicts one if there are too many. */
   void admit(Channel connection, BooleanSupplier isOfMember) {
-    ConnectionMemory.prepare(connection); // Its first bytes tell whether it gets an account.
+    ConnectionMemory.prepare(
+        connection); // The connection's first bytes decide whether it gets an account.
     connections.put(connection, isOfMember);
     var _ = connection.closeFuture().addListener(closed -> connections.remove(connection));
     List<Channel> strangers =

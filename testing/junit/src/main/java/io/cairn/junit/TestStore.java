@@ -112,7 +112,7 @@ public final class TestStore implements AutoCloseable {
   static TestStore start(int members, boolean leasesFollowTime) {
     if (members != 1 && members != 3 && members != 5) {
       throw new IllegalArgumentException(
-          "wanted a store of 1, 3 or 5 members, not '" + members + "'");
+          "expected a store of 1, 3 or 5 members, not '" + members + "'");
     }
     TestStore store = new TestStore(members, leasesFollowTime);
     try {

@@ -37,7 +37,7 @@ public final class VirtualNetwork {
     this.time = time;
   }
 
-  /** From now on so many of a hundred messages are lost. */
+  /** Sets the percentage of messages that are lost. */
   public void lose(int percent) {
     lossPercent = percent;
   }
@@ -76,7 +76,7 @@ public final class VirtualNetwork {
     return lossPercent > 0;
   }
 
-  /** Restores all links, and no message is lost any more. */
+  /** Restores all links and stops losing messages. */
   public void heal() {
     cut.clear();
     lossPercent = 0;
@@ -128,7 +128,7 @@ public final class VirtualNetwork {
       this.boot = boot;
     }
 
-    /** Disconnects it. */
+    /** Disconnects the endpoint. */
     public void close() {
       closed = true;
       for (Endpoint other : List.copyOf(endpoints.values())) {
@@ -210,7 +210,7 @@ public final class VirtualNetwork {
     @Override
     public CompletionStage<Bytes> request(long member, Bytes request, long timeoutNanos) {
       return CompletableFuture.failedFuture(
-          new UnsupportedOperationException("requests are the kernel's"));
+          new UnsupportedOperationException("this network does not support requests"));
     }
 
     @Override
