@@ -161,8 +161,7 @@ final class ComparisonCommand implements Callable<Integer> {
     if (postgresUrl != null) {
       PostgresLog database = new PostgresLog(postgresUrl);
       cairn = database.under(cairn);
-      circumstances.put(
-          "Single-row commits of pgbench", database.singleRowCommits((int) Math.ceil(seconds)));
+      circumstances.put("Single-row commits of pgbench", database.singleRowCommits());
     }
     List<Contender> cairns = backends.isEmpty() ? List.of(cairn) : onEach(cairn, backends);
     Comparison comparison = new Comparison(etcd, cairns, settings);

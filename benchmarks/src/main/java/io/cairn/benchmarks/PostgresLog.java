@@ -19,6 +19,9 @@ record PostgresLog(String url) {
   private static final String URL_FLAG = "--postgres-url";
   private static final Pattern RATE = Pattern.compile("tps = (\\d+)");
 
+  /** This includes the time in which pgbench opens its connections. */
+  private static final int PGBENCH_SECONDS = 6;
+
   /** The database that a contender's flags name, if any. */
   static Optional<PostgresLog> of(Contender contender) {
     int at = contender.arguments().indexOf(URL_FLAG);
@@ -44,7 +47,7 @@ record PostgresLog(String url) {
   }
 
   /** Measures commits of one row each, which limit any design with a commit per write. */
-  String singleRowCommits(int seconds) throws IOException {
+  String singleRowCommits() throws IOException {
     String schema = "comparison_" + ProcessHandle.current().pid();
     execute("CREATE SCHEMA " + schema + " CREATE TABLE kv (id bigserial PRIMARY KEY, value text)");
     try {
@@ -52,7 +55,15 @@ record PostgresLog(String url) {
       List<String> rates = new ArrayList<>();
       for (int clients : List.of(1, 64)) {
         String output =
-            run(insert, "pgbench", "-n", "-Mprepared", "-f-", "-c" + clients, "-T" + seconds, url);
+            run(
+                insert,
+                "pgbench",
+                "-n",
+                "-Mprepared",
+                "-f-",
+                "-c" + clients,
+                "-T" + PGBENCH_SECONDS,
+                url);
         Matcher rate = RATE.matcher(output);
         if (!rate.find()) {
           throw new IOException("pgbench reported no rate: " + output);
