@@ -25,6 +25,7 @@
     <module>minimal-distribution</module>
     <module>presence</module>
     <module>redis-transport</module>
+    <module>solo-consensus</module>
     <module>toy-backend</module>
   </modules>
 

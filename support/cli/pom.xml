@@ -65,4 +65,62 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <!-- The templates of "cairnutl new". Filtering fills in the versions of this build. -->
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+      <resource>
+        <directory>../../examples/toy-backend</directory>
+        <targetPath>io/cairn/cli/templates/backend</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../examples/solo-consensus</directory>
+        <targetPath>io/cairn/cli/templates/consensus</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../examples/htpasswd-login</directory>
+        <targetPath>io/cairn/cli/templates/login</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../examples/redis-transport</directory>
+        <targetPath>io/cairn/cli/templates/transport</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <configuration>
+          <!-- The other default, @, also begins Java annotations. -->
+          <useDefaultDelimiters>false</useDefaultDelimiters>
+          <delimiters>
+            <delimiter>${*}</delimiter>
+          </delimiters>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -57,6 +57,7 @@ public final class Cairnutl {
     root.addSubcommand("hashkv", HashKvCommand.specification().addOption(help()));
     root.addSubcommand("help", HelpCommand.specification().addOption(help()));
     root.addSubcommand("migrate", MigrateCommand.specification(backends).addOption(help()));
+    root.addSubcommand("new", NewCommand.specification().addOption(help()));
     root.addSubcommand("plugins", PluginsCommand.specification(backends).addOption(help()));
     CommandSpec snapshot = SnapshotArguments.group().addOption(help());
     snapshot.addSubcommand("status", SnapshotStatusCommand.specification().addOption(help()));

@@ -26,18 +26,6 @@ final class SnippetsTest {
   private static final Pattern TYPE =
       Pattern.compile("^(?:public |final )*(?:class|interface|record) (\\w+)", Pattern.MULTILINE);
 
-  /** What Dagger writes for the component of the page, which no annotation processor does here. */
-  private static final String WRITTEN_BY_DAGGER =
-      """
-      package com.example.smallserver;
-
-      final class DaggerSmallServer {
-        static SmallServer.Factory factory() {
-          throw new UnsupportedOperationException();
-        }
-      }
-      """;
-
   @TempDir Path folder;
 
   @Test
@@ -62,9 +50,6 @@ final class SnippetsTest {
     while (snippet.find()) {
       String code = snippet.group(1);
       sources.add(write(target, code));
-      if (code.contains("DaggerSmallServer")) {
-        sources.add(write(target, WRITTEN_BY_DAGGER));
-      }
     }
     return sources;
   }
