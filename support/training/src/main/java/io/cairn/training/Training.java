@@ -36,38 +36,9 @@ public final class Training {
 
   private final Set<Plugin> plugins = Distribution.installed().plugins();
   private final List<String> options = new ArrayList<>();
-  private final ClientProcess client;
+  private final boolean durable;
 
-  private Training(ClientProcess client) {
-    this.client = client;
-  }
-
-  /**
-   * Trains in the working directory and exits.
-   *
-   * @param arguments further options for every member
-   */
-  public static void main(String[] arguments) {
-    // Main first prepares the process as it does for a server, so that this is recorded as well.
-    Main.run(
-        List.of(arguments),
-        (_, _) -> {
-          System.exit(exitCode(List.of(arguments)));
-          throw new AssertionError("System.exit has returned");
-        });
-  }
-
-  private static int exitCode(List<String> options) {
-    try (ClientProcess client = ClientProcess.start()) {
-      new Training(client).run(options);
-      return 0;
-    } catch (Exception e) {
-      e.printStackTrace();
-      return 1;
-    }
-  }
-
-  private void run(List<String> given) throws Exception {
+  private Training(List<String> given) {
     Optional<PluginDescriptor> backend =
         plugins.stream()
             .filter(plugin -> plugin.descriptor().kind() == Kind.STORAGE)
@@ -77,15 +48,47 @@ public final class Training {
             .map(Plugin::descriptor);
     backend.ifPresent(chosen -> options.add("--backend=" + chosen.name()));
     options.addAll(given);
-    if (has(Kind.CONSENSUS, "raft")) {
-      runCluster();
-    } else if (!canStart()) {
-      return;
+    durable = backend.filter(chosen -> chosen.offers(StorageBackend.DURABLE)).isPresent();
+  }
+
+  /**
+   * Trains in the working directory and exits.
+   *
+   * @param arguments further options for every member
+   */
+  public static void main(String[] arguments) {
+    Training training = new Training(List.of(arguments));
+    if (!training.has(Kind.CONSENSUS, "raft") && !training.canStart()) {
+      System.exit(0);
     }
-    boolean durable = backend.filter(chosen -> chosen.offers(StorageBackend.DURABLE)).isPresent();
-    runSingle(durable ? List.of(Step.WRITES) : List.of(Step.WRITES, Step.READS));
+    // Main first prepares the process as it does for a server, so that this is recorded as well.
+    Main.run(
+        training.options,
+        (_, _) -> {
+          System.exit(training.exitCode());
+          throw new AssertionError("System.exit has returned");
+        });
+  }
+
+  private int exitCode() {
+    try (ClientProcess client = ClientProcess.start()) {
+      run(client);
+      return 0;
+    } catch (Exception e) {
+      e.printStackTrace();
+      return 1;
+    }
+  }
+
+  private void run(ClientProcess client) throws Exception {
+    if (has(Kind.CONSENSUS, "raft")) {
+      runCluster(client);
+    }
     if (durable) {
-      runSingle(List.of(Step.READS));
+      runSingle(client, List.of(Step.WRITES));
+      runSingle(client, List.of(Step.READS));
+    } else {
+      runSingle(client, List.of(Step.WRITES, Step.READS));
     }
   }
 
@@ -103,7 +106,7 @@ public final class Training {
     }
   }
 
-  private void runSingle(List<Step> steps) throws Exception {
+  private void runSingle(ClientProcess client, List<Step> steps) throws Exception {
     try (EmbeddedServer member = start(List.of("--data-dir=single"))) {
       for (Step step : steps) {
         client.run(step, List.of(member));
@@ -115,7 +118,7 @@ public final class Training {
   }
 
   /** Covers replication, read rounds and forwarding, over mutual TLS as most clusters run. */
-  private void runCluster() throws Exception {
+  private void runCluster(ClientProcess client) throws Exception {
     boolean tls = has(Kind.TLS, "tls");
     if (tls) {
       client.run(Step.CERTIFICATES, List.of());
