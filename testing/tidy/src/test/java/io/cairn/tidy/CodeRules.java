@@ -28,6 +28,7 @@ final class CodeRules {
     "..io.cairn.backend*..",
     "..io.cairn.benchmarks..",
     "..io.cairn.cli..",
+    "..io.cairn.client..",
     "..io.cairn.consensuspostgres.jdbc..",
     "..io.cairn.networkgrpc..",
     "..io.cairn.distribution..",

@@ -22,6 +22,7 @@ final class PublishedApi {
   /** Every public class in these packages and their subpackages. */
   private static final List<String> PACKAGES =
       List.of(
+          "io.cairn.client",
           "io.cairn.conformancetests",
           "io.cairn.junit",
           "io.cairn.simulator.suite",
