@@ -71,6 +71,7 @@ public final class Cairnutl {
             .setAbbreviatedSubcommandsAllowed(true)
             .setExpandAtFiles(false)
             .setOverwrittenOptionsAllowed(true);
+    Examples.addTo(line);
     try {
       return execute(
           line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)));

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli;
+
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+/** The examples at the end of the help. A command shows its own and those of its subcommands. */
+final class Examples {
+  /** The arguments are separated by single spaces. */
+  record Example(String purpose, String arguments) {}
+
+  static final List<Example> ALL =
+      List.of(
+          new Example(
+              "Show the revision and size of a backup", "snapshot status backup.db -w table"),
+          new Example(
+              "Restore a backup as a single member",
+              "snapshot restore backup.db --data-dir restored"),
+          new Example(
+              "Restore a backup, and make clients' caches reload",
+              "snapshot restore backup.db --bump-revision 1000000000 --mark-compacted"),
+          new Example(
+              "Move a stopped member to another backend",
+              "migrate --data-dir default.etcd --from rocksdb --to lmdb"),
+          new Example("Reclaim a stopped member's free space", "defrag --data-dir default.etcd"),
+          new Example(
+              "Create a CA and certificates for a member and a client",
+              "cert m1=10.0.0.1,m1.example.com --client app"));
+
+  private Examples() {}
+
+  /** Adds the examples to {@code command} and to all its subcommands. */
+  static void addTo(CommandLine command) {
+    String prefix = command.getCommandSpec().qualifiedName() + " ";
+    String[] lines =
+        ALL.stream()
+            .filter(example -> line(example).startsWith(prefix))
+            .flatMap(example -> Stream.of("  # " + example.purpose(), "  " + line(example)))
+            .toArray(String[]::new);
+    if (lines.length > 0) {
+      // A custom section is printed as it is, whereas picocli would wrap the lines of a footer.
+      command
+          .getHelpSectionMap()
+          .put(
+              UsageMessageSpec.SECTION_KEY_FOOTER,
+              _ -> "\nExamples:\n" + String.join("\n", lines) + "\n");
+    }
+    command.getSubcommands().values().forEach(Examples::addTo);
+  }
+
+  private static String line(Example example) {
+    return Cairnutl.NAME + " " + example.arguments();
+  }
+}

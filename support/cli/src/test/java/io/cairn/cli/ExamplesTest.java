@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class ExamplesTest {
+  @Test
+  void helpOfACommandShowsOnlyItsExamples() {
+    assertThat(ToolRun.of("--help").out())
+        .contains("Examples:", "cairnutl migrate --", "cairnutl snapshot restore backup.db");
+    assertThat(ToolRun.of("snapshot", "--help").out())
+        .contains(
+            "  cairnutl snapshot restore backup.db --bump-revision 1000000000 --mark-compacted\n")
+        .doesNotContain("cairnutl migrate");
+    assertThat(ToolRun.of("version", "--help").out()).doesNotContain("Examples:");
+  }
+
+  /** With {@code --help}, picocli would not report an unknown flag, so the help is searched. */
+  @Test
+  void examplesUseOnlyDocumentedFlags() {
+    for (Examples.Example example : Examples.ALL) {
+      String help = ToolRun.of((example.arguments() + " --help").split(" ")).out();
+      String options = help.substring(0, help.indexOf("Examples:"));
+
+      assertThat(example.arguments().split(" "))
+          .filteredOn(word -> word.startsWith("-"))
+          .allSatisfy(flag -> assertThat(options).containsPattern(" " + flag + "[^-\\w]"));
+    }
+  }
+}
