@@ -201,7 +201,7 @@ final class PluginModelTest {
     assertThatThrownBy(() -> start(smallest(), "--config-file=" + file))
         .hasMessageContaining("requires a TLS plugin");
     assertThatThrownBy(() -> start(smallest(), "--listen-client-urls=https://127.0.0.1:0"))
-        .hasMessageContaining("no TLS");
+        .hasMessageContaining("built without TLS");
   }
 
   @Test
