@@ -237,7 +237,7 @@ final class JwtTokensTest {
     Path other = pem("other.pub", "PUBLIC KEY", pairFor("RS256").getPublic().getEncoded());
 
     assertThatThrownBy(() -> SigningKey.read("ES256", Optional.empty(), Optional.of(rsa)))
-        .hasMessage("ES256 needs a key for EC, not for RSA");
+        .hasMessage("ES256 needs a key of type EC, not RSA");
     Path ec = pem("ec.key", "PRIVATE KEY", pairFor("ES384").getPrivate().getEncoded());
     assertThatThrownBy(() -> SigningKey.read("ES256", Optional.empty(), Optional.of(ec)))
         .hasMessage("ES256 needs a key on the curve P-256, not a key of 384 bits");

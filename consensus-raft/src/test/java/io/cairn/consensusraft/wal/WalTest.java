@@ -279,7 +279,7 @@ final class WalTest {
 
     assertThatThrownBy(() -> open(0))
         .isInstanceOf(WalDamagedException.class)
-        .hasMessageContaining("no file in 'wal/0000000000000002.wal'");
+        .hasMessageContaining("in 'wal/0000000000000002.wal' at offset 0: the file is missing");
   }
 
   /**
