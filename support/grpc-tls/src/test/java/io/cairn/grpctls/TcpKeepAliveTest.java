@@ -7,6 +7,7 @@ import io.cairn.spi.tls.ListenAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -35,10 +36,13 @@ final class TcpKeepAliveTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 ListenAddress.Security.PLAIN),
             new ServerBootstrap().group(loop).channel(NioServerSocketChannel.class),
-            connection -> {
-              accepted.complete(connection);
-              return new ChannelInboundHandlerAdapter();
-            });
+            _ ->
+                new ChannelInboundHandlerAdapter() {
+                  @Override
+                  public void channelActive(ChannelHandlerContext context) {
+                    accepted.complete(context.channel());
+                  }
+                });
 
     try (Socket _ = new Socket(bound.getAddress(), bound.getPort())) {
       ChannelConfig config = accepted.get().config();
