@@ -4,6 +4,9 @@ package io.cairn.kernel;
 import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.admission.HeapShares;
 import io.cairn.kernel.admission.MemoryAdmission;
+import io.cairn.kernel.archiver.ArchiveOptions;
+import io.cairn.kernel.archiver.ArchiveSources;
+import io.cairn.kernel.archiver.Archiver;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.MemberLifecycle;
@@ -156,6 +159,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final AutoCompaction autoCompaction;
   private final HistoryComparison historyComparison;
   private final MetricSource metrics;
+  private final ServiceContext context;
+  private final Rng rng;
 
   /**
    * Recovers the state of the engine, which may take as long as reading all of it.
@@ -219,7 +224,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             scheduler,
             background,
             environment.log());
-    ServiceContext context =
+    this.rng = environment.rng();
+    this.context =
         new ServiceContext(
             options,
             memberStatus,
@@ -358,6 +364,18 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   /** Completes, on a lane, when this member has been removed from the cluster and must stop. */
   public CompletionStage<Void> departed() {
     return memberLifecycle.departed();
+  }
+
+  /**
+   * Makes this member write an archive whenever it leads. Call it at most once, before {@link
+   * #start}, and stop the archiver before {@link #stop}.
+   */
+  public Archiver archiveTo(ArchiveOptions options) {
+    return new Archiver(
+        new ArchiveSources(
+            context, replica.journal, replica.flush, replica.pins, replica.transfers),
+        options,
+        rng.split("archive"));
   }
 
   private CompletionStage<PeerAnswer> answer(PeerRequest request) {

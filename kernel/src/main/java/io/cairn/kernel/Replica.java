@@ -21,6 +21,7 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.snapshot.EngineSnapshots;
 import io.cairn.kernel.state.AppliedCompaction;
 import io.cairn.kernel.state.CachePreload;
+import io.cairn.kernel.state.ChangeJournal;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.ReadLanes;
 import io.cairn.kernel.state.RevisionPins;
@@ -55,6 +56,7 @@ final class Replica implements AutoCloseable {
   final ReplicatedState machine;
   final Lane background;
   final ProposalTraces traces;
+  final ChangeJournal journal;
   final ValueCache cache;
   final SecondaryCache secondaryCache;
 
@@ -150,6 +152,7 @@ final class Replica implements AutoCloseable {
             background,
             environment.log(),
             whenDamaged);
+    this.journal = new ChangeJournal(environment.time(), recovered.appliedIndex());
     this.machine =
         new ReplicatedState(
             recent,
@@ -164,7 +167,8 @@ final class Replica implements AutoCloseable {
             transfers,
             new ApplyMetrics(
                 environment.time(), environment.log(), environment.warnings().applyNanos()),
-            traces);
+            traces,
+            journal);
   }
 
   /** Starts to free the records that an earlier run left. Call it before consensus starts. */

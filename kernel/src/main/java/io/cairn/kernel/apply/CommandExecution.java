@@ -19,6 +19,7 @@ import io.cairn.kernel.lease.LeasePermissions;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.Permissions;
+import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
@@ -27,7 +28,6 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
-import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.LeaseService;
@@ -39,10 +39,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,15 +139,17 @@ final class CommandExecution {
         if (!(request instanceof AuthRequest.Authenticate)) {
           refuse(Permissions.rejectionToAdminister(registries.access().view(), identity));
         }
-        List<Mutation> rows = new ArrayList<>();
-        AuthResult result = registries.access().apply(entry.index(), request, rows);
-        supersede(mutations, rows);
+        AuthResult result = registries.access().apply(entry.index(), request, mutations);
         yield result.withHeader(header(keys.revision()));
       }
       case MemberAttributes attributes -> {
         if (!registries.members().publish(attributes, mutations)) {
           throw new StoreException(new Reason.MemberNotFound());
         }
+        yield new HeaderResult(header(keys.revision()));
+      }
+      case Command.ArchiveTimeline(long id) -> {
+        mutations.add(EngineFlusher.number(Tables.ARCHIVE_TIMELINE, id));
         yield new HeaderResult(header(keys.revision()));
       }
       case RaiseLevel(int level) -> {
@@ -166,26 +165,6 @@ final class CommandExecution {
         yield new HeaderResult(header(keys.revision()));
       }
     };
-  }
-
-  /**
-   * Appends {@code rows} and drops earlier versions of them. Each grant rewrites its whole role, so
-   * a batch of grants would otherwise hold one copy of the role for each.
-   */
-  private static void supersede(List<Mutation> mutations, List<Mutation> rows) {
-    Set<Bytes> written = new TreeSet<>();
-    for (Mutation row : rows) {
-      if (row instanceof Mutation.Put put && put.table().equals(Tables.AUTH)) {
-        written.add(put.key());
-      }
-    }
-    if (!written.isEmpty()) {
-      mutations.removeIf(earlier ->
-          earlier instanceof Mutation.Put put
-              && put.table().equals(Tables.AUTH)
-              && written.contains(put.key()));
-    }
-    mutations.addAll(rows);
   }
 
   private ResponseHeader header(long revision) {

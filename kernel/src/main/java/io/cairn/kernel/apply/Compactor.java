@@ -262,7 +262,7 @@ public final class Compactor {
           return;
         }
       }
-      long target = pins.freeable(witnessed);
+      long target = pins.freeable(witnessed, awaited);
       if (target <= compactedTo) {
         var _ = scheduler.after(PINNED_PAUSE_NANOS, lane, this::piece);
         return;

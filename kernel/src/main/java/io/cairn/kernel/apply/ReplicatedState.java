@@ -17,6 +17,7 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.PendingAnswer;
 import io.cairn.kernel.request.PendingCommand;
 import io.cairn.kernel.state.AppliedCompaction;
+import io.cairn.kernel.state.ChangeJournal;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.State;
@@ -43,6 +44,8 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,11 +88,15 @@ public final class ReplicatedState implements StateMachine {
   private final Snapshots snapshots;
   private final ApplyMetrics metrics;
   private final ProposalTraces traces;
+  private final ChangeJournal journal;
 
   // Guarded by this: held while a batch is applied or a piece of the index is trimmed.
   private StateStore store;
   private @Nullable IndexCompaction trimming;
   private List<Mutation> mutations = new ArrayList<>();
+
+  /** The changes of small tables by the current entry. */
+  private final List<Mutation> entryRows = new ArrayList<>();
 
   /** The size of the commands since the last published state. */
   private long commandBytes;
@@ -110,7 +117,8 @@ public final class ReplicatedState implements StateMachine {
       Probe probe,
       Snapshots snapshots,
       ApplyMetrics metrics,
-      ProposalTraces traces) {
+      ProposalTraces traces,
+      ChangeJournal journal) {
     this.recent = recent;
     this.keys = keys;
     this.execution = new CommandExecution(keys, registries, memberStatus);
@@ -124,6 +132,7 @@ public final class ReplicatedState implements StateMachine {
     this.snapshots = snapshots;
     this.metrics = metrics;
     this.traces = traces;
+    this.journal = journal;
     State recovered = statePublisher.state();
     this.store = recovered.store();
     this.appliedIndex = recovered.appliedIndex();
@@ -244,6 +253,7 @@ public final class ReplicatedState implements StateMachine {
                     store);
             return installed[0];
           });
+      journal.restart(appliedIndex);
       statePublisher.show(installed[0]);
       pins.installed(point.compactRevision());
       former.retire();
@@ -311,6 +321,7 @@ public final class ReplicatedState implements StateMachine {
   private void publish() {
     State state = state();
     statePublisher.show(state);
+    journal.batchApplied(state);
     flush.submit(state, takeMutations(), commandBytes);
     commandBytes = 0;
   }
@@ -358,17 +369,23 @@ public final class ReplicatedState implements StateMachine {
       identity = envelope.identity();
       traces.applied(envelope.requestId());
     }
+    long compactRevision = keys.compactRevision();
     keys.begin(pending == null ? null : pending.room());
     @Nullable Object result = null;
     @Nullable StoreException refusal = null;
     try {
-      result = execution.execute(command, identity, entry, mutations);
+      result = execution.execute(command, identity, entry, entryRows);
     } catch (StoreException refused) {
       InvariantViolation.check(
           keys.visibleRevision() == keys.revision(), "a refused command changes nothing");
       refusal = refused;
     }
     boolean complete = keys.end();
+    if (!entryRows.isEmpty() || keys.compactRevision() != compactRevision) {
+      journal.entryApplied(entry.index(), keys.revision(), keys.compactRevision(), entryRows);
+      supersede(mutations, entryRows);
+      entryRows.clear();
+    }
     metrics.applied(OperationKind.of(command), refusal == null);
     if (pending == null) {
       return;
@@ -380,6 +397,26 @@ public final class ReplicatedState implements StateMachine {
     } else if (refusal != null) {
       pending.refuse(refusal);
     }
+  }
+
+  /**
+   * Appends {@code rows} and drops earlier versions of them. Each grant rewrites its whole role, so
+   * a batch of grants would otherwise hold one copy of the role for each.
+   */
+  private static void supersede(List<Mutation> mutations, List<Mutation> rows) {
+    Set<Bytes> written = new TreeSet<>();
+    for (Mutation row : rows) {
+      if (row instanceof Mutation.Put put && put.table().equals(Tables.AUTH)) {
+        written.add(put.key());
+      }
+    }
+    if (!written.isEmpty()) {
+      mutations.removeIf(earlier ->
+          earlier instanceof Mutation.Put put
+              && put.table().equals(Tables.AUTH)
+              && written.contains(put.key()));
+    }
+    mutations.addAll(rows);
   }
 
   private static Envelope decode(CommittedEntry entry) {

@@ -74,6 +74,12 @@ public sealed interface Command<R> {
     public record Remaining(long id, long ttlSeconds) {}
   }
 
+  /**
+   * Sets the id of the cluster's timeline in an archive. It is encoded as a checkpoint of lease 0,
+   * which never exists, so members of older releases apply it without effect.
+   */
+  record ArchiveTimeline(long id) implements Command<HeaderResult> {}
+
   /** Lists, raises or clears alarms. */
   record AlarmCommand(Alarm.Action action, Alarm alarm)
       implements Command<MaintenanceService.Alarms> {}

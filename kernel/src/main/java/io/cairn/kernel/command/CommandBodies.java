@@ -6,6 +6,7 @@ import static io.cairn.kernel.command.MessageWriter.numberSize;
 import static io.cairn.kernel.command.MessageWriter.textSize;
 
 import io.cairn.kernel.command.Command.AlarmCommand;
+import io.cairn.kernel.command.Command.ArchiveTimeline;
 import io.cairn.kernel.command.Command.Auth;
 import io.cairn.kernel.command.Command.ClusterVersion;
 import io.cairn.kernel.command.Command.Compaction;
@@ -53,7 +54,7 @@ final class CommandBodies {
       case Compaction _ -> COMPACTION;
       case LeaseGrant _ -> LEASE_GRANT;
       case LeaseRevoke _ -> LEASE_REVOKE;
-      case LeaseCheckpoint _ -> LEASE_CHECKPOINT;
+      case LeaseCheckpoint _, ArchiveTimeline _ -> LEASE_CHECKPOINT;
       case AlarmCommand _ -> ALARM;
       case MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case ClusterVersion _ -> CLUSTER_VERSION;
@@ -95,9 +96,14 @@ final class CommandBodies {
       case ClusterVersion version -> textSize(1, version.version());
       case DowngradeInfo(String target) ->
           MessageWriter.flagSize(1, !target.isEmpty()) + textSize(2, target);
+      case ArchiveTimeline timeline -> size(checkpointOf(timeline));
       case RaiseLevel(int level) -> numberSize(1, level);
       case Auth(var request) -> AuthBodies.size(request);
     };
+  }
+
+  private static LeaseCheckpoint checkpointOf(ArchiveTimeline timeline) {
+    return new LeaseCheckpoint(List.of(new LeaseCheckpoint.Remaining(0, timeline.id())));
   }
 
   private static int remainingSize(LeaseCheckpoint.Remaining lease) {
@@ -153,6 +159,7 @@ final class CommandBodies {
         out.text(3, member.version());
         out.number(4, member.featureLevel());
       }
+      case ArchiveTimeline timeline -> write(out, checkpointOf(timeline));
       case RaiseLevel(int level) -> out.number(1, level);
       case Auth(var request) -> AuthBodies.write(out, request);
       case ClusterVersion version -> out.text(1, version.version());
@@ -191,7 +198,9 @@ final class CommandBodies {
           long[] numbers = numbers(new WireCursor(in.bytes()), 2);
           leases.add(new LeaseCheckpoint.Remaining(numbers[1], numbers[2]));
         }
-        yield new LeaseCheckpoint(leases);
+        yield leases.size() == 1 && leases.getFirst().id() == 0
+            ? new ArchiveTimeline(leases.getFirst().ttlSeconds())
+            : new LeaseCheckpoint(leases);
       }
       case ALARM -> {
         long[] numbers = numbers(in, 3);

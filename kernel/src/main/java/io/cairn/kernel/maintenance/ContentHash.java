@@ -25,7 +25,7 @@ final class ContentHash implements EngineScan<Integer> {
   private static final List<Table> TABLES =
       Tables.ALL.stream().sorted(Comparator.comparing(Table::name)).toList();
   private static final List<Bytes> LEFT_OUT =
-      List.of(Tables.APPLIED_INDEX, Tables.APPLIED_TERM, Tables.COMPACTED);
+      List.of(Tables.APPLIED_INDEX, Tables.APPLIED_TERM, Tables.COMPACTED, Tables.ARCHIVE_TIMELINE);
   private static final long STEP_BYTES = 256 * 1024;
 
   private final StorageView view;

@@ -34,7 +34,7 @@ import java.util.function.Function;
  * still exist. etcd has the same state for a compaction that is scheduled and not finished, and
  * continues it after a restore.
  */
-final class DatabaseContent {
+public final class DatabaseContent {
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
   private static final Bytes REMOVED = Bytes.utf8("removed");
 
@@ -53,7 +53,7 @@ final class DatabaseContent {
   }
 
   /** All buckets by name, ascending. Reads the small tables at once. */
-  static List<BucketSource> of(StorageView view) {
+  public static List<BucketSource> of(StorageView view) {
     DatabaseContent content = new DatabaseContent(view);
     return List.of(
         few("alarm", content.alarms()),

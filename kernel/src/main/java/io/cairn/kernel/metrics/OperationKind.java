@@ -53,7 +53,7 @@ public enum OperationKind {
       case Command.Compaction _ -> COMPACTION;
       case Command.LeaseGrant _ -> LEASE_GRANT;
       case Command.LeaseRevoke _ -> LEASE_REVOKE;
-      case Command.LeaseCheckpoint _ -> LEASE_CHECKPOINT;
+      case Command.LeaseCheckpoint _, Command.ArchiveTimeline _ -> LEASE_CHECKPOINT;
       case Command.AlarmCommand _ -> ALARM;
       case Command.MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case Command.ClusterVersion _ -> CLUSTER_VERSION;

@@ -3,7 +3,6 @@ package io.cairn.kernel.restore;
 
 import io.cairn.kernel.apply.Recovery;
 import io.cairn.kernel.backup.BackupException;
-import io.cairn.kernel.backup.BucketEntries;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.lease.LeaseRecord;
@@ -23,7 +22,6 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
-import io.cairn.spi.store.WireCursor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,7 +70,7 @@ public final class Restoration {
     void at(long rows, long bytes);
   }
 
-  private final Backup backup;
+  private final RestoreSource source;
   private final List<ConfigurationChange> founders;
   private final long bump;
 
@@ -84,7 +82,12 @@ public final class Restoration {
    *     are marked as compacted, so that no watcher confuses new revisions with those it has seen
    */
   public Restoration(Backup backup, List<ConfigurationChange> founders, long bump) {
-    this.backup = backup;
+    this(new BackupSource(backup), founders, bump);
+  }
+
+  /** Restores {@code source}, with the same parameters as for a backup file. */
+  public Restoration(RestoreSource source, List<ConfigurationChange> founders, long bump) {
+    this.source = source;
     this.founders = List.copyOf(founders);
     this.bump = bump;
   }
@@ -141,8 +144,10 @@ public final class Restoration {
 
     Content run() throws IOException {
       digest.begin(Tables.REVISIONS);
-      long revision = history();
-      long compactRevision = backup.compaction().compactRevision();
+      long revision =
+          source.history((key, record) ->
+              put(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, record))));
+      long compactRevision = source.compactRevision();
       // Compaction may have removed the newest record.
       revision = Math.max(revision, compactRevision);
       if (bump > 0) {
@@ -154,9 +159,9 @@ public final class Restoration {
         compactRevision = revision;
       }
       digest.begin(Tables.LEASES);
-      leases();
+      source.leases(this::putLease);
       digest.begin(Tables.AUTH);
-      List<Mutation> users = BackupUsers.rows(backup);
+      List<Mutation> users = source.users();
       puts(users);
       digest.begin(Tables.MEMBERS);
       puts(members(!users.isEmpty()));
@@ -171,21 +176,12 @@ public final class Restoration {
       return new Content(revision, compactRevision, rows, bytes, digest.result());
     }
 
-    private long history() throws IOException {
-      HistoryEntries history = new HistoryEntries(backup);
-      while (history.next()) {
-        put(
-            new Mutation.Put(
-                Tables.REVISIONS, history.key(), RECORDS.seal(history.key(), history.record())));
-      }
-      return history.newest();
-    }
-
-    private void leases() throws IOException {
-      BucketEntries entries = backup.database().entries(Backup.LEASE);
-      while (entries.next()) {
-        put(requirePut(LeaseRecord.put(lease(entries.key(), entries.value()))));
-      }
+    private void putLease(LeaseRegistry.Lease lease) {
+      put(
+          requirePut(
+              LeaseRecord.put(
+                  new LeaseRegistry.Lease(
+                      lease.id(), lease.ttlSeconds(), lease.remainingSeconds(), GRANT_INDEX))));
     }
 
     private void puts(List<Mutation> mutations) {
@@ -248,7 +244,7 @@ public final class Restoration {
   private List<Mutation> alarms() {
     List<Mutation> rows = new ArrayList<>();
     AlarmRegistry registry = new AlarmRegistry();
-    for (Alarm alarm : backup.alarms()) {
+    for (Alarm alarm : source.alarms()) {
       var _ = registry.apply(Alarm.Action.ACTIVATE, alarm, rows);
     }
     return rows;
@@ -261,41 +257,9 @@ public final class Restoration {
     rows.add(EngineFlusher.number(Tables.APPLIED_TERM, TERM));
     rows.add(EngineFlusher.number(Tables.REVISION, revision));
     rows.add(EngineFlusher.number(Tables.COMPACTION_FLOOR, compactRevision));
-    if (backup.compaction().finished() >= 0) {
-      rows.add(EngineFlusher.number(Tables.COMPACTED, backup.compaction().finished()));
+    if (source.compacted() >= 0) {
+      rows.add(EngineFlusher.number(Tables.COMPACTED, source.compacted()));
     }
     return rows;
-  }
-
-  private static LeaseRegistry.Lease lease(Bytes key, Bytes value) throws BackupException {
-    long id = 0;
-    long ttl = 0;
-    long remaining = 0;
-    try {
-      WireCursor in = new WireCursor(value);
-      while (in.hasMore()) {
-        int tag = in.tag();
-        switch (tag) {
-          case 0x08 -> id = in.varint();
-          case 0x10 -> ttl = in.varint();
-          case 0x18 -> remaining = in.varint();
-          default -> throw in.malformed("unexpected tag " + tag + " in a lease");
-        }
-      }
-    } catch (IllegalArgumentException e) {
-      throw BackupException.damaged("the lease " + key, String.valueOf(e.getMessage()));
-    }
-    boolean sound =
-        key.length() == Long.BYTES
-            && key.asByteBuffer().getLong() == id
-            && id != 0
-            && ttl > 0
-            && ttl <= LeaseRegistry.TTL_SECONDS_MAX
-            && remaining >= 0
-            && remaining <= ttl;
-    if (!sound) {
-      throw BackupException.damaged("the lease " + key, "its ID and TTLs are inconsistent");
-    }
-    return new LeaseRegistry.Lease(id, ttl, remaining, GRANT_INDEX);
   }
 }

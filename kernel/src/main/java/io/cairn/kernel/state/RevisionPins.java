@@ -25,6 +25,13 @@ public final class RevisionPins {
 
   private static final long HELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(HELD_MILLIS_MAX);
 
+  /** Limits how long a pin holds back a compaction. */
+  @FunctionalInterface
+  public interface TimeLimit {
+    /** Returns the limit, without blocking. {@code awaited} says that a client is waiting. */
+    long nanos(boolean awaited);
+  }
+
   private final StatePublisher statePublisher;
   private final TimeSource time;
   private final long heldBytesMax;
@@ -49,7 +56,7 @@ public final class RevisionPins {
    * @throws StoreException if it has been compacted already
    */
   public Pin pin(long revision) {
-    Pin pin = new Pin(revision);
+    Pin pin = new Pin(revision, _ -> HELD_NANOS_MAX);
     synchronized (this) {
       pins.add(pin);
     }
@@ -68,8 +75,13 @@ public final class RevisionPins {
    * pin.
    */
   public Pin pinAll() {
+    return pinAll(_ -> HELD_NANOS_MAX);
+  }
+
+  /** Like {@link #pinAll()}, with another time limit. */
+  public Pin pinAll(TimeLimit limit) {
     while (true) {
-      Pin pin = new Pin(statePublisher.state().compactRevision());
+      Pin pin = new Pin(statePublisher.state().compactRevision(), limit);
       synchronized (this) {
         pins.add(pin);
       }
@@ -84,10 +96,16 @@ public final class RevisionPins {
    * The revision up to which compaction may free records: {@code compactRevision}, or less while
    * responses in progress read older revisions. Revokes the pins that have lasted too long.
    */
-  public synchronized long freeable(long compactRevision) {
+  public long freeable(long compactRevision) {
+    return freeable(compactRevision, false);
+  }
+
+  /** Like {@link #freeable(long)}; {@code awaited} says that a client waits for the compaction. */
+  public synchronized long freeable(long compactRevision, boolean awaited) {
     long now = time.nanos();
     long written = statePublisher.state().recent().end();
-    pins.removeIf(pin -> pin.revision < compactRevision && pin.isExpired(now, written));
+    pins.removeIf(pin ->
+        pin.revision < compactRevision && pin.isExpired(compactRevision, now, written, awaited));
     return pins.stream().mapToLong(Pin::revision).reduce(compactRevision, Math::min);
   }
 
@@ -103,11 +121,15 @@ public final class RevisionPins {
 
   /** A revision that stays readable. Closing it again does nothing. */
   public final class Pin implements AutoCloseable {
-    private final long revision;
+    private final TimeLimit limit;
+
+    // Written under the lock of the pins, by the owner only.
+    private volatile long revision;
 
     // Guarded by the pins: when this pin first held back a compaction, and the bytes written by
     // then.
     private boolean overtaken;
+    private long overtakenBy;
     private long overtakenNanos;
     private long overtakenWritten;
 
@@ -115,7 +137,8 @@ public final class RevisionPins {
     // taking the state that it reads, so the result holds for that state.
     private volatile boolean kept = true;
 
-    private Pin(long revision) {
+    private Pin(long revision, TimeLimit limit) {
+      this.limit = limit;
       this.revision = revision;
     }
 
@@ -135,13 +158,28 @@ public final class RevisionPins {
       }
     }
 
-    private boolean isExpired(long now, long written) {
+    /** Whether the revision can be read in every state that was taken before. */
+    public boolean isKept() {
+      return kept;
+    }
+
+    /** Moves the pin forward. Its limits begin again once it has caught up with a compaction. */
+    public void advance(long to) {
+      synchronized (RevisionPins.this) {
+        revision = Math.max(revision, to);
+        overtaken &= revision < overtakenBy;
+      }
+    }
+
+    private boolean isExpired(long compactRevision, long now, long written, boolean awaited) {
       if (!overtaken) {
         overtaken = true;
+        overtakenBy = compactRevision;
         overtakenNanos = now;
         overtakenWritten = written;
       }
-      kept = now - overtakenNanos < HELD_NANOS_MAX && written - overtakenWritten <= heldBytesMax;
+      kept =
+          now - overtakenNanos < limit.nanos(awaited) && written - overtakenWritten <= heldBytesMax;
       return !kept;
     }
 

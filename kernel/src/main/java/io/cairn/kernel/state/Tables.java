@@ -51,5 +51,11 @@ public final class Tables {
   /** The version of this layout. */
   public static final Bytes FORMAT = Bytes.utf8("format");
 
+  /**
+   * The id of the cluster's timeline in an archive. Members of older releases do not store it, so
+   * applying never reads it.
+   */
+  public static final Bytes ARCHIVE_TIMELINE = Bytes.utf8("archive-timeline");
+
   private Tables() {}
 }

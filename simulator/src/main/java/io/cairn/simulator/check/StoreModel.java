@@ -10,7 +10,9 @@ import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.UserRecord;
+import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
@@ -74,6 +76,7 @@ public final class StoreModel {
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
 
+  private final Map<Bytes, Bytes> accessRows = new TreeMap<>();
   private Rights rights = Rights.NONE;
 
   /** The members with a NOSPACE alarm. */
@@ -111,6 +114,16 @@ public final class StoreModel {
   /** The independent model of the same permissions. */
   public Rights rights() {
     return rights;
+  }
+
+  /** The stored rows of users and roles. */
+  Map<Bytes, Bytes> accessRows() {
+    return Collections.unmodifiableMap(accessRows);
+  }
+
+  /** The TTLs of the leases, by id. */
+  Map<Long, Long> leases() {
+    return Collections.unmodifiableMap(leases);
   }
 
   /**
@@ -166,6 +179,7 @@ public final class StoreModel {
           Command.MemberAttributes _,
           Command.ClusterVersion _,
           Command.DowngradeInfo _,
+          Command.ArchiveTimeline _,
           Command.RaiseLevel _ ->
           null;
     };
@@ -257,11 +271,21 @@ public final class StoreModel {
           Command.MemberAttributes _,
           Command.ClusterVersion _,
           Command.DowngradeInfo _,
+          Command.ArchiveTimeline _,
           Command.RaiseLevel _ ->
           new HeaderResult(header(revision));
       case Command.Auth(AuthRequest request) -> {
         try {
-          Object result = access.apply(index, request, new ArrayList<>());
+          List<Mutation> rows = new ArrayList<>();
+          Object result = access.apply(index, request, rows);
+          for (Mutation row : rows) {
+            switch (row) {
+              case Mutation.Put put -> accessRows.put(put.key(), put.value());
+              case Mutation.Delete delete -> accessRows.remove(delete.key());
+              case Mutation.DeleteRange _ ->
+                  throw new InvariantViolation("users are deleted one at a time");
+            }
+          }
           rights = rights.after(request);
           yield result;
         } catch (StoreException refusal) {

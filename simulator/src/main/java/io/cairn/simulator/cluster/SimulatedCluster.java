@@ -19,6 +19,7 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ public final class SimulatedCluster {
   private final Map<Long, SimulatedMember> members = new TreeMap<>();
   private final List<Long> founders = new ArrayList<>();
   private @Nullable InvariantFailure found;
+  private @Nullable SimulatedArchive archive;
 
   /** A cluster whose founders have the ids from 1 on; none of them has been started. */
   public SimulatedCluster(int size, Knobs knobs, Parts parts, Rng rng) {
@@ -180,6 +182,16 @@ public final class SimulatedCluster {
   /** Starts every member. */
   public void start() {
     members.values().forEach(SimulatedMember::start);
+  }
+
+  /** Makes the members write an archive. It must be called before they start. */
+  public void enableArchive() {
+    archive = new SimulatedArchive(queue, rng.split("archive"));
+  }
+
+  /** The archive, if the members write one. */
+  public Optional<SimulatedArchive> findArchive() {
+    return Optional.ofNullable(archive);
   }
 
   /** The leader of the newest term that has one, or null. */

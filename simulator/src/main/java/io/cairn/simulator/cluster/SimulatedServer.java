@@ -105,6 +105,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
                 KernelOptions.Warnings.NONE,
                 life,
                 spareMemory(cluster, random.split("spare"))));
+    cluster.findArchive().ifPresent(archive -> kernel.archiveTo(archive.options()));
     return new SimulatedServer(kernel, observed, log);
   }
 

@@ -216,6 +216,7 @@ public final class HistoryText {
           Command.MemberAttributes _,
           Command.ClusterVersion _,
           Command.DowngradeInfo _,
+          Command.ArchiveTimeline _,
           Command.RaiseLevel _ ->
           "nothing";
       case Command.Auth(AuthRequest change) -> "auth " + AuthText.format(change);

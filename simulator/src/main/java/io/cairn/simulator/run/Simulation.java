@@ -91,6 +91,15 @@ public final class Simulation {
     return plan.scale().call(new Simulation(plan, parts)::run);
   }
 
+  /**
+   * Runs a plan in which the members write an archive, and restores revisions from it at the end.
+   */
+  public static Outcome runWithArchive(Plan plan) {
+    Simulation simulation = new Simulation(plan, Parts.ofCairn());
+    simulation.cluster.enableArchive();
+    return plan.scale().call(simulation::run);
+  }
+
   private Outcome run() {
     try {
       cluster.outside().allowFaults(!Plan.leaveMembersHealthy(plan.faults()));
@@ -104,6 +113,10 @@ public final class Simulation {
       if (repairs.canProceed()) {
         heal();
         converge();
+        cluster
+            .findArchive()
+            .ifPresent(archive ->
+                violations.addAll(ArchiveReview.run(cluster, archive, rng.split("restores"))));
       } else {
         cluster.reached().count("halts that damage explains");
       }

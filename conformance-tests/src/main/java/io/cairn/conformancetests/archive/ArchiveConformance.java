@@ -1,0 +1,298 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.conformancetests.report.RuleExplainer;
+import io.cairn.conformancetests.report.TestsRule;
+import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The contract of {@code io.cairn.spi.archive}, rule by rule.
+ *
+ * <p>The tests of a store extend this class and provide the fixture. They override nothing else.
+ */
+public abstract class ArchiveConformance {
+  @RegisterExtension
+  static final RuleExplainer EXPLAINER = new RuleExplainer(ArchiveRules.CATALOGUE);
+
+  private static final Bytes CONTENT = Bytes.utf8("content");
+
+  /** S3 returns at most 1000 names for a request. */
+  private static final int MORE_THAN_A_PAGE = 1010;
+
+  private final String location = "kit-" + UUID.randomUUID();
+  private final List<ObjectStore> opened = new ArrayList<>();
+
+  /** Called by the suites of stores. */
+  protected ArchiveConformance() {}
+
+  /** Provides the stores to test. */
+  protected abstract ArchiveFixture fixture();
+
+  @AfterEach
+  void closeStores() {
+    opened.forEach(ObjectStore::close);
+  }
+
+  private ObjectStore open(String suffix, String... names) throws IOException {
+    ObjectStore store = fixture().open(location + suffix);
+    opened.add(store);
+    for (String name : names) {
+      store.put(name, CONTENT);
+    }
+    return store;
+  }
+
+  private static List<String> list(ObjectStore store, String prefix, String after)
+      throws IOException {
+    List<String> names = new ArrayList<>();
+    store.list(prefix, after, names::add);
+    return names;
+  }
+
+  private static byte[] random(int length, long seed) {
+    byte[] bytes = new byte[length];
+    new Random(seed).nextBytes(bytes);
+    return bytes;
+  }
+
+  /** Compares without printing megabytes. */
+  private static void assertHolds(ObjectStore store, String name, Bytes content)
+      throws IOException {
+    assertThat(store.get(name).map(content::equals))
+        .as("'%s' has its content", name)
+        .contains(true);
+  }
+
+  private static void inParallel(int threads, Task task)
+      throws InterruptedException, ExecutionException {
+    try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+      List<Callable<Boolean>> tasks = new ArrayList<>();
+      IntStream.range(0, threads)
+          .forEach(number ->
+              tasks.add(() -> {
+                task.run(number);
+                return true;
+              }));
+      for (Future<Boolean> done : pool.invokeAll(tasks)) {
+        var _ = done.get();
+      }
+    }
+  }
+
+  private interface Task {
+    void run(int number) throws IOException;
+  }
+
+  @Nested
+  @TestsRule(ArchiveRules.B1)
+  @DisplayName("B1 an object is read back exactly as it was put")
+  class Content {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 70_000, 17 << 20})
+    void sliceOfAnArrayIsStored(int length) throws IOException {
+      ObjectStore store = open("");
+      byte[] array = random(length + 10, length);
+      Bytes content = Bytes.of(Arrays.copyOfRange(array, 3, 3 + length));
+
+      store.put("a/b/object-1.x", Bytes.of(array, 3, length));
+      Arrays.fill(array, (byte) 0);
+
+      assertHolds(store, "a/b/object-1.x", content);
+    }
+
+    @Test
+    void longNameIsAccepted() throws IOException {
+      String name = "a/" + "n".repeat(255);
+
+      assertHolds(open("", name), name, CONTENT);
+    }
+  }
+
+  @Nested
+  @TestsRule(ArchiveRules.B2)
+  @DisplayName("B2 an object appears whole or not at all, and may be put again")
+  class Atomicity {
+    @Test
+    void readerNeverSeesPartOfAnObject() throws Exception {
+      ObjectStore store = open("");
+      Bytes content = Bytes.of(random(2 << 20, 1));
+      AtomicBoolean writing = new AtomicBoolean(true);
+
+      inParallel(
+          2,
+          number -> {
+            if (number == 0) {
+              try {
+                for (int i = 0; i < 3; i++) {
+                  store.put("a/object", content);
+                }
+              } finally {
+                writing.set(false);
+              }
+            }
+            while (writing.get()) {
+              assertThat(store.get("a/object").map(content::equals).orElse(true))
+                  .as("the object is absent or whole")
+                  .isTrue();
+            }
+          });
+
+      assertHolds(store, "a/object", content);
+    }
+  }
+
+  @Nested
+  @TestsRule(ArchiveRules.B3)
+  @DisplayName("B3 only an object that does not exist is absent")
+  class Absence {
+    @Test
+    void unknownNamesAreAbsent() throws IOException {
+      ObjectStore store = open("", "a/object");
+
+      assertThat(store.get("a/obj")).isEmpty();
+      assertThat(store.get("b/object")).isEmpty();
+    }
+  }
+
+  @Nested
+  @TestsRule(ArchiveRules.B4)
+  @DisplayName("B4 a listing is complete and sorted, and starts and stops where asked")
+  class Listing {
+    private static final String[] NAMES = {"a/x/1", "a/x/2", "a/y/1/1", "a/y/2/1", "ab/1", "b/1"};
+
+    @Test
+    void namesAscend() throws IOException {
+      ObjectStore store = open("", List.of(NAMES).reversed().toArray(String[]::new));
+
+      assertThat(list(store, "", "")).containsExactly(NAMES);
+      assertThat(list(store, "a/", "")).containsExactly("a/x/1", "a/x/2", "a/y/1/1", "a/y/2/1");
+      assertThat(list(store, "c/", "")).isEmpty();
+    }
+
+    @Test
+    void listingStartsAfterAnyString() throws IOException {
+      ObjectStore store = open("", NAMES);
+
+      assertThat(list(store, "a/x/", "a/x/1")).containsExactly("a/x/2");
+      assertThat(list(store, "a/x/", "a/x/0")).containsExactly("a/x/1", "a/x/2");
+      assertThat(list(store, "a/", "a/y/1/1")).containsExactly("a/y/2/1");
+      assertThat(list(store, "", "a0")).containsExactly("ab/1", "b/1");
+      assertThat(list(store, "", "c")).isEmpty();
+    }
+
+    @Test
+    void listingStopsWhenTheVisitorDeclines() throws IOException {
+      List<String> seen = new ArrayList<>();
+
+      open("", NAMES).list("", "", name -> seen.add(name) && seen.size() < 3);
+
+      assertThat(seen).containsExactly("a/x/1", "a/x/2", "a/y/1/1");
+    }
+
+    @Test
+    void longListingIsComplete() throws Exception {
+      ObjectStore store = open("");
+      List<String> names =
+          IntStream.range(0, MORE_THAN_A_PAGE).mapToObj(i -> "a/" + (10_000 + i)).toList();
+      inParallel(
+          4,
+          number -> {
+            for (int i = number; i < names.size(); i += 4) {
+              store.put(names.get(i), CONTENT);
+            }
+          });
+
+      assertThat(list(store, "a/", "")).isEqualTo(names);
+    }
+  }
+
+  @Nested
+  @TestsRule(ArchiveRules.B5)
+  @DisplayName("B5 delete removes one object, and accepts an absent one")
+  class Deletion {
+    @Test
+    void onlyTheNamedObjectDisappears() throws IOException {
+      ObjectStore store = open("", "a/1", "a/10", "b/1");
+
+      store.delete("a/1");
+      store.delete("a/1");
+      store.delete("b/1");
+      store.delete("c/1");
+
+      assertThat(list(store, "", "")).containsExactly("a/10");
+    }
+
+    @Test
+    void emptiedDirectoryCanBeUsedAgain() throws IOException {
+      ObjectStore store = open("", "a/b/1");
+
+      store.delete("a/b/1");
+      store.put("a/b/2", CONTENT);
+
+      assertThat(list(store, "a/", "")).containsExactly("a/b/2");
+    }
+  }
+
+  @Nested
+  @TestsRule(ArchiveRules.B6)
+  @DisplayName("B6 a URL determines the objects of a store")
+  class Locations {
+    @Test
+    void secondStoreSeesTheObjects() throws IOException {
+      var _ = open("", "a/1");
+
+      assertHolds(open(""), "a/1", CONTENT);
+    }
+
+    @Test
+    void longerUrlIsAnotherStore() throws IOException {
+      var _ = open("x", "a/1");
+
+      assertThat(list(open("", "b/1"), "", "")).containsExactly("b/1");
+    }
+  }
+
+  @Nested
+  @TestsRule(ArchiveRules.B7)
+  @DisplayName("B7 several threads and stores may work at the same time")
+  class Concurrency {
+    @Test
+    void uploadsDoNotMix() throws Exception {
+      List<ObjectStore> stores = List.of(open(""), open(""));
+
+      inParallel(
+          4,
+          number -> {
+            for (int i = 0; i < 8; i++) {
+              String name = "a/" + i + "/" + number;
+              Bytes content = Bytes.of(random(20_000, name.hashCode()));
+              stores.get(number % 2).put(name, content);
+              assertHolds(stores.get(number % 2), name, content);
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.archive;
+
+import io.cairn.conformancetests.report.Catalogue;
+import io.cairn.conformancetests.report.Rule;
+import java.util.List;
+
+/** The rules of the archive contract, and the parts of them that the suite does not test. */
+final class ArchiveRules {
+  static final String B1 = "B1";
+  static final String B2 = "B2";
+  static final String B3 = "B3";
+  static final String B4 = "B4";
+  static final String B5 = "B5";
+  static final String B6 = "B6";
+  static final String B7 = "B7";
+
+  static final Catalogue CATALOGUE =
+      new Catalogue(
+          "archive",
+          List.of(
+              Rule.must(B1, "an object is read back exactly as it was put")
+                  .withMistake("the store ignores the offset of the content, or keeps its array")
+                  .withUntested("durability after a power failure"),
+              Rule.must(B2, "an object appears whole or not at all, and may be put again")
+                  .withMistake("the store writes an object under its final name")
+                  .withUntested("a put that fails"),
+              Rule.must(B3, "only an object that does not exist is absent")
+                  .withMistake("the store throws an exception for an absent object")
+                  .withUntested("a store that is unreachable or denies access"),
+              Rule.must(B4, "a listing is complete and sorted, and starts and stops where asked")
+                  .withMistake("the store reads only the first page, or sorts directories by name"),
+              Rule.must(B5, "delete removes one object, and accepts an absent one")
+                  .withMistake("the store throws an exception for an absent object"),
+              Rule.must(B6, "a URL determines the objects of a store")
+                  .withMistake("the store uses the path of its URL without a final slash"),
+              Rule.must(B7, "several threads and stores may work at the same time")
+                  .withMistake("all uploads share a buffer or a temporary file")));
+
+  private ArchiveRules() {}
+}

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tests whether an object store keeps the contract {@code io.cairn.spi.archive}.
+ *
+ * <p>This package knows no store. Start at {@link
+ * io.cairn.conformancetests.archive.ArchiveFixture}.
+ */
+@NullMarked
+package io.cairn.conformancetests.archive;
+
+import org.jspecify.annotations.NullMarked;

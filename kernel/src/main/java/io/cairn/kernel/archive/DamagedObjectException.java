@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archive;
+
+import java.io.IOException;
+
+/** An object of an archive is missing or cannot be used. Reading it again does not help. */
+public final class DamagedObjectException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  private final String object;
+
+  /**
+   * Creates an exception.
+   *
+   * @param object the name in the object store
+   * @param problem completes a sentence whose subject is the object
+   */
+  public DamagedObjectException(String object, String problem) {
+    super("object '" + object + "' " + problem);
+    this.object = object;
+  }
+
+  /** The name of the object in the object store. */
+  public String object() {
+    return object;
+  }
+}

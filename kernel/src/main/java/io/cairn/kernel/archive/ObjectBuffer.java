@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archive;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.WireCursor;
+import java.util.Arrays;
+
+/** Collects the content of one object at a time. It leaves room for the envelope. */
+@OnLane("owner")
+final class ObjectBuffer {
+  private static final int START = ObjectEnvelope.HEADER_BYTES_MAX;
+  private static final int VARINT_BYTES_MAX = 10;
+  private static final int INITIAL_BYTES = 4096;
+
+  private final int usualBytesMax;
+  private byte[] array = new byte[INITIAL_BYTES];
+  private int end = START;
+
+  /** Creates a buffer that grows beyond {@code usualBytesMax} only as far as one item needs. */
+  ObjectBuffer(int usualBytesMax) {
+    this.usualBytesMax = usualBytesMax;
+  }
+
+  ObjectBuffer add(long number) {
+    reserve(VARINT_BYTES_MAX);
+    end = WireCursor.writeVarint(array, end, number);
+    return this;
+  }
+
+  ObjectBuffer add(Bytes bytes) {
+    add(bytes.length());
+    reserve(bytes.length());
+    bytes.copyTo(array, end);
+    end += bytes.length();
+    return this;
+  }
+
+  /** The size of the content so far. */
+  int length() {
+    return end - START;
+  }
+
+  /** Completes the object. The result is valid until {@link #clear}. */
+  Bytes seal(String name, ArchiveKeys keys, Rng rng) {
+    return ObjectEnvelope.seal(name, array, end, keys, rng);
+  }
+
+  void clear() {
+    end = START;
+  }
+
+  /** Clears the buffer without reusing its array, which an abandoned upload may still read. */
+  void release() {
+    array = new byte[INITIAL_BYTES];
+    clear();
+  }
+
+  private void reserve(int count) {
+    int needed = end + count + ObjectEnvelope.TAG_BYTES;
+    if (needed > array.length) {
+      array = Arrays.copyOf(array, Math.max(needed, Math.min(2 * array.length, usualBytesMax)));
+    }
+  }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archive;
+
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * A base or a delta. It consists of numbered parts and a final object, which is written last. The
+ * name of the final object holds all components of this record, so a listing is enough to plan a
+ * restore.
+ *
+ * @param from the point to which a delta applies; equal to {@code to} for a base and a start
+ * @param millis the time at which the cluster was at {@code to}
+ * @param bytes the size of the content of all objects
+ * @param parts the number of objects before the final one
+ */
+public record Segment(Kind kind, Point from, Point to, long millis, long bytes, int parts, Id id) {
+  /** The directory of the final objects of bases. */
+  public static final String BASES = "bases/";
+
+  /** The directory of the final objects of all other segments. */
+  public static final String DELTAS = "deltas/";
+
+  /** The directory of parts. */
+  public static final String PARTS = "parts/";
+
+  private static final String NUMBER = "(\\d{1,19})-";
+  private static final Pattern NAME =
+      Pattern.compile("[a-z]+/" + NUMBER.repeat(8) + "([0-9a-f]{16})\\.(base|changes|jump|start)");
+
+  /** The kinds of segments. */
+  public enum Kind {
+    /** A snapshot of the store. */
+    BASE,
+    /** All changes between two points. Every revision between them can be restored. */
+    CHANGES,
+    /** All records between two points, and the leases and users at the second point only. */
+    JUMP,
+    /** A marker without content: the deltas begin here, or begin again after a gap. */
+    START
+  }
+
+  /**
+   * Makes the names of a segment unique.
+   *
+   * @param begunMillis the time at which the upload began
+   */
+  public record Id(long begunMillis, long random) {
+    /** The name of the part with that number, from 0. */
+    public String partName(int number) {
+      return directory() + padded(number, 8);
+    }
+
+    /** The directory of the parts. */
+    public String directory() {
+      return PARTS + this + "/";
+    }
+
+    @Override
+    public String toString() {
+      return timeText(begunMillis) + "-" + HexFormat.of().toHexDigits(random);
+    }
+  }
+
+  /** Parses a name within a timeline. Returns nothing if it is not the name of a segment. */
+  public static Optional<Segment> parse(String name) {
+    Matcher fields = NAME.matcher(name);
+    if (!fields.matches()) {
+      return Optional.empty();
+    }
+    try {
+      Segment segment =
+          new Segment(
+              Kind.valueOf(fields.group(10).toUpperCase(Locale.ROOT)),
+              new Point(Long.parseLong(fields.group(4)), Long.parseLong(fields.group(5))),
+              new Point(Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2))),
+              Long.parseLong(fields.group(3)),
+              Long.parseLong(fields.group(6)),
+              Integer.parseInt(fields.group(7)),
+              new Id(
+                  Long.parseLong(fields.group(8)), HexFormat.fromHexDigitsToLong(fields.group(9))));
+      return Optional.of(segment).filter(parsed -> parsed.name().equals(name));
+    } catch (NumberFormatException tooLarge) {
+      return Optional.empty();
+    }
+  }
+
+  /** Formats an index as names begin with it, so that names sort by index. */
+  public static String indexText(long index) {
+    return padded(index, 19);
+  }
+
+  /** Formats a time as names begin with it, so that names sort by time. */
+  public static String timeText(long millis) {
+    return padded(millis, 13);
+  }
+
+  /** The name of the final object within its timeline. */
+  public String name() {
+    return (kind == Kind.BASE ? BASES : DELTAS)
+        + indexText(to.index())
+        + LongStream.of(to.revision(), millis, from.index(), from.revision(), bytes, parts)
+            .mapToObj(Long::toString)
+            .collect(Collectors.joining("-", "-", "-"))
+        + id
+        + "."
+        + kind.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The name of the part with that number; the number {@link #parts} is the final object. */
+  public String objectName(int number) {
+    return number < parts ? id.partName(number) : name();
+  }
+
+  /** Whether this delta leads from the state at {@code point} to a later one. */
+  public boolean continues(Point point) {
+    return from.index() <= point.index() && point.index() < to.index();
+  }
+
+  private static String padded(long number, int digits) {
+    String text = Long.toString(Math.max(0, number));
+    return "0".repeat(Math.max(0, digits - text.length())) + text;
+  }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archive;
+
+import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The directory of an archive that holds the history of one cluster. Names in the methods of this
+ * class are relative to that directory.
+ *
+ * <p><b>Blocking.</b> Methods that throw {@link IOException} block on the object store.
+ *
+ * @param name the cluster id and a random number, both hexadecimal
+ */
+public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
+  /** The directory of the markers that successful verifications leave. */
+  public static final String VERIFIED = "verified/";
+
+  private static final Pattern NAME = Pattern.compile("[0-9a-f]{1,16}-[0-9a-f]{16}");
+  private static final Pattern MARKER = Pattern.compile(VERIFIED + "(\\d{13})-\\d+");
+
+  /** The name of the timeline {@code id} of a cluster. */
+  public static String nameOf(long clusterId, long id) {
+    return Long.toHexString(clusterId) + "-" + HexFormat.of().toHexDigits(id);
+  }
+
+  /** The names of all timelines in {@code store}. It takes one listing for each directory. */
+  public static List<String> listNames(ObjectStore store) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (String after = ""; ; ) {
+      List<String> found = new ArrayList<>();
+      store.list(
+          "",
+          after,
+          object -> {
+            if (object.contains("/")) {
+              found.add(object.substring(0, object.indexOf('/')));
+            }
+            return found.isEmpty();
+          });
+      if (found.isEmpty()) {
+        return names;
+      }
+      if (NAME.matcher(found.getFirst()).matches()) {
+        names.add(found.getFirst());
+      }
+      // This character follows the slash, so the next listing begins after the directory.
+      after = found.getFirst() + "0";
+    }
+  }
+
+  /** The name of an object in the object store. */
+  public String path(String object) {
+    return name + "/" + object;
+  }
+
+  /** Lists the objects of {@code directory} whose names in it sort after {@code after}. */
+  public void list(String directory, String after, Predicate<String> visitor) throws IOException {
+    store.list(
+        path(directory),
+        after.isEmpty() ? "" : path(directory + after),
+        path -> visitor.test(path.substring(name.length() + 1)));
+  }
+
+  /** Lists the segments of {@code directory} that end at {@code index} or later, by their end. */
+  public void listSegments(String directory, long index, Predicate<Segment> visitor)
+      throws IOException {
+    list(
+        directory,
+        Segment.indexText(index),
+        object -> Segment.parse(object).map(visitor::test).orElse(true));
+  }
+
+  /**
+   * Downloads and verifies an object, and returns its content.
+   *
+   * @throws DamagedObjectException if it is missing or cannot be used
+   */
+  public Bytes read(String object) throws IOException {
+    String path = path(object);
+    Bytes stored =
+        store.get(path).orElseThrow(() -> new DamagedObjectException(path, "is missing"));
+    return ObjectEnvelope.open(path, stored, keys);
+  }
+
+  /** Deletes an object if it exists. */
+  public void delete(String object) throws IOException {
+    store.delete(path(object));
+  }
+
+  /** Records that {@code revision} was restored successfully at the time {@code millis}. */
+  public void markVerified(long millis, long revision) throws IOException {
+    store.put(path(VERIFIED + Segment.timeText(millis) + "-" + revision), Bytes.utf8("verified\n"));
+  }
+
+  /** The time of the last successful verification, or 0 if there was none. */
+  public long verifiedMillis() throws IOException {
+    long[] newest = {0};
+    list(
+        VERIFIED,
+        "",
+        object -> {
+          Matcher marker = MARKER.matcher(object);
+          if (marker.matches()) {
+            newest[0] = Long.parseLong(marker.group(1));
+          }
+          return true;
+        });
+    return newest[0];
+  }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.plugin.HealthCheck;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The progress and the failures of the archiver, for metrics, health checks and the log. */
+@ThreadSafe
+public final class ArchiveStatus implements MetricSource, HealthCheck {
+  private static final long HEALTHY_LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The activities that can fail independently. */
+  enum Activity {
+    DELTA,
+    BASE,
+    RETENTION;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private final TimeSource time;
+  private final EventLog log;
+
+  // All following fields are guarded by this.
+
+  /** The failing activities, each with the time at which its failure was last logged. */
+  private final Map<Activity, Long> failing = new EnumMap<>(Activity.class);
+
+  private final Map<Activity, Long> failures = new EnumMap<>(Activity.class);
+  private boolean leading;
+  private Point head = new Point(0, 0);
+
+  /** The deltas hold everything that was applied before this time. */
+  private long headMillis;
+
+  /** A base leads to the deltas from this index on; {@link Long#MAX_VALUE} if none is known. */
+  private long basedIndex = Long.MAX_VALUE;
+
+  /** The index at which the deltas began again after the last gap. */
+  private long gapIndex;
+
+  private long restorableRevision;
+  private long restorableMillis;
+  private long gaps;
+  private long uploadedBytes;
+  private long baseMillis;
+  private long verifiedMillis;
+
+  ArchiveStatus(TimeSource time, EventLog log) {
+    this.time = time;
+    this.log = log;
+  }
+
+  @Override
+  public synchronized List<Problem> problems() {
+    // Clients without a login may read a problem, so it does not quote the store's error.
+    if (!failing.isEmpty()) {
+      return List.of(
+          new Problem(
+              Severity.WARNING,
+              "The leader cannot update the archive.",
+              "Look for 'cannot update the archive' in its log, which names the cause."));
+    }
+    return leading && lagMillis() > HEALTHY_LAG_MILLIS_MAX
+        ? List.of(
+            new Problem(
+                Severity.WARNING,
+                "The last " + lagMillis() / 1000 + " seconds cannot be restored from the archive.",
+                "If the leader is not uploading a base, check the throughput of the object store."))
+        : List.of();
+  }
+
+  synchronized void leading(boolean now) {
+    leading = now;
+    failing.clear();
+    basedIndex = Long.MAX_VALUE;
+    gapIndex = 0;
+    restorableRevision = 0;
+    restorableMillis = time.wallMillis();
+  }
+
+  /** The end of the newest delta. */
+  synchronized Point head() {
+    return head;
+  }
+
+  /**
+   * The deltas end at {@code point}, and hold everything that was applied before {@code millis}.
+   */
+  synchronized void shipped(Point point, long millis) {
+    head = point;
+    headMillis = millis;
+    updateRestorable();
+  }
+
+  synchronized void uploaded(Segment segment) {
+    uploadedBytes += segment.bytes();
+    if (segment.kind() == Segment.Kind.START) {
+      gapIndex = segment.to().index();
+      basedIndex = Long.MAX_VALUE;
+    }
+  }
+
+  synchronized void gap() {
+    gaps++;
+  }
+
+  /**
+   * The archive has been listed, and {@code base} leads to the delta that ends at {@code point}.
+   */
+  synchronized void based(Segment base, Point point) {
+    baseMillis = base.millis();
+    if (point.index() >= gapIndex) {
+      basedIndex = base.to().index();
+      updateRestorable();
+    }
+  }
+
+  /** The archive has been listed, and no base leads to the newest delta. */
+  synchronized void unbased() {
+    basedIndex = Long.MAX_VALUE;
+  }
+
+  synchronized void verified(long millis) {
+    verifiedMillis = millis;
+  }
+
+  /** Counts a failure. A failure that persists is logged once a minute. */
+  void failed(Activity activity, Exception failure) {
+    String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    boolean logs;
+    synchronized (this) {
+      failures.merge(activity, 1L, Long::sum);
+      Long logged = failing.get(activity);
+      logs = logged == null || time.nanos() - logged >= LOG_INTERVAL_NANOS;
+      if (logs) {
+        failing.put(activity, time.nanos());
+      }
+    }
+    if (logs) {
+      log.warn(
+          "cannot update the archive; requests are not affected, and the member will retry",
+          field("activity", activity.label()),
+          field("error", message));
+    }
+  }
+
+  void succeeded(Activity activity) {
+    boolean recovered;
+    synchronized (this) {
+      recovered = failing.remove(activity) != null;
+    }
+    if (recovered) {
+      log.info("the archive can be updated again", field("activity", activity.label()));
+    }
+  }
+
+  private long lagMillis() {
+    return Math.max(0, time.wallMillis() - restorableMillis);
+  }
+
+  private void updateRestorable() {
+    if (head.index() >= basedIndex) {
+      restorableRevision = head.revision();
+      restorableMillis = headMillis;
+    }
+  }
+
+  @Override
+  public synchronized void collect(MetricSink sink) {
+    sink.gauge("cairn_archive_active", "1 on the member that writes the archive, 0 on the others.")
+        .add(leading ? 1 : 0);
+    MetricSink.Values failed =
+        sink.counter("cairn_archive_failures_total", "Failed attempts to update the archive.");
+    for (Activity activity : Activity.values()) {
+      failed.add(failures.getOrDefault(activity, 0L), "activity", activity.label());
+    }
+    sink.counter("cairn_archive_gaps_total", "Ranges of revisions that cannot be restored.")
+        .add(gaps);
+    sink.counter("cairn_archive_uploaded_bytes_total", "Bytes of completed bases and deltas.")
+        .add(uploadedBytes);
+    sink.gauge("cairn_archive_lag_seconds", "The age of the newest state that can be restored.")
+        .add(leading ? lagMillis() / 1e3 : 0);
+    sink.gauge("cairn_archive_revision", "The newest revision that can be restored.")
+        .add(leading ? restorableRevision : 0);
+    sink.gauge("cairn_archive_base_timestamp_seconds", "The time of the newest base.")
+        .add(leading ? baseMillis / 1e3 : 0);
+    sink.gauge(
+            "cairn_archive_verified_timestamp_seconds",
+            "The time of the last successful verification, or 0.")
+        .add(leading ? verifiedMillis / 1e3 : 0);
+  }
+}

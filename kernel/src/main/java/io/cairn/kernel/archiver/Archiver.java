@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.SegmentWriter;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.command.Command;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.kernel.state.State;
+import io.cairn.kernel.state.Tables;
+import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.storage.StorageView;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the archive while this member leads. Each term of leadership has its own state. */
+@ThreadSafe
+public final class Archiver {
+  private final ArchiveSources sources;
+  private final ArchiveOptions options;
+  private final Rng rng;
+  private final ArchiveStatus status;
+  private final Lane lane;
+  private final Lane baseLane;
+
+  // Owned by the lane.
+  private @Nullable Term term;
+  private boolean needsNewTimeline;
+  private boolean stopped;
+
+  /** Creates the lanes and enables the journal. It must be called before an entry is applied. */
+  public Archiver(ArchiveSources sources, ArchiveOptions options, Rng rng) {
+    ServiceContext context = sources.context();
+    this.sources = sources;
+    this.options = options;
+    this.rng = rng;
+    this.status = new ArchiveStatus(context.time(), context.log());
+    this.lane = context.scheduler().lane("archive");
+    this.baseLane = context.scheduler().lane("archive-base");
+    this.needsNewTimeline = options.newTimeline();
+    sources.journal().enable(options.journalBytes());
+    context.memberStatus().listen(_ -> lane.execute(this::followLeadership));
+  }
+
+  /** The progress and the failures. */
+  public ArchiveStatus status() {
+    return status;
+  }
+
+  /**
+   * Uploads the entries that have been applied so far, without retrying, and stops. The stage
+   * completes on a lane. It takes as long as the object store does, so callers limit their wait.
+   */
+  public CompletionStage<Void> stop() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    lane.execute(() -> {
+      stopped = true;
+      if (term != null && term.deltas != null) {
+        term.worker.run(term.deltas::catchUp);
+      }
+      followLeadership();
+      done.complete(null);
+    });
+    return done;
+  }
+
+  private void followLeadership() {
+    Leadership leadership = sources.context().memberStatus().leadership();
+    boolean leads = leadership.self() && !stopped;
+    if (term != null && (!leads || term.number != leadership.term())) {
+      term.end();
+      term = null;
+      status.leading(false);
+    }
+    if (term == null && leads) {
+      status.leading(true);
+      term = new Term(leadership.term());
+      term.worker.run(term::begin);
+    }
+  }
+
+  /** Finds the cluster's timeline and the end of its deltas, and then starts the uploads. */
+  @OnLane("archive")
+  private final class Term {
+    /** The number of entries before the applied one at which the search for the end begins. */
+    private static final int SEARCH_ENTRIES = 1024;
+
+    private final long number;
+    private final Worker worker = new Worker(sources, lane, status, ArchiveStatus.Activity.DELTA);
+    private final RecordFeed records = new RecordFeed(sources);
+    private @Nullable DeltaShipper deltas;
+    private @Nullable BaseKeeper bases;
+
+    Term(long number) {
+      this.number = number;
+    }
+
+    void begin() {
+      worker.when(
+          sources.context().barrier().pass().thenCompose(_ -> sources.flushed().flush()),
+          this::readTimeline,
+          this::begin);
+    }
+
+    void end() {
+      worker.end();
+      records.close();
+      if (bases != null) {
+        bases.end();
+      }
+    }
+
+    private void readTimeline() throws IOException {
+      long[] id = {0};
+      try (StorageView view = sources.flushed().engine().view()) {
+        view.get(
+            Tables.META,
+            List.of(Tables.ARCHIVE_TIMELINE),
+            (_, value) -> id[0] = value.asByteBuffer().getLong());
+      }
+      if (id[0] == 0 || needsNewTimeline) {
+        drawTimeline();
+      } else {
+        findHead(
+            new Timeline(
+                options.store(),
+                Timeline.nameOf(sources.context().options().clusterId(), id[0]),
+                options.keys()));
+      }
+    }
+
+    private void drawTimeline() {
+      worker.when(
+          sources.context().proposer().propose(new Command.ArchiveTimeline(rng.next() >>> 1 | 1)),
+          () -> {
+            needsNewTimeline = false;
+            begin();
+          },
+          this::begin);
+    }
+
+    private void findHead(Timeline timeline) throws IOException {
+      AtomicReference<@Nullable Segment> newest = new AtomicReference<>();
+      long from = sources.state().appliedIndex();
+      long step = Scale.count(SEARCH_ENTRIES);
+      do {
+        from = Math.max(0, from - step);
+        step *= 8;
+        timeline.listSegments(
+            Segment.DELTAS,
+            from,
+            delta -> {
+              newest.set(delta);
+              return true;
+            });
+      } while (newest.get() == null && from > 0);
+      // After this barrier, the member has applied everything that its cluster can have archived.
+      worker.when(
+          sources.context().barrier().pass(), () -> resume(timeline, newest.get()), this::begin);
+    }
+
+    private void resume(Timeline timeline, @Nullable Segment head) {
+      State state = sources.state();
+      EventLog log = sources.context().log();
+      if (head != null && !head.to().isWithin(new Point(state.appliedIndex(), state.revision()))) {
+        log.warn(
+            "the archive is ahead of this cluster, whose data may be a copy; starting a new"
+                + " timeline",
+            field("former-timeline", timeline.name()),
+            field("archived-revision", head.to().revision()),
+            field("revision", state.revision()));
+        drawTimeline();
+        return;
+      }
+      log.info(
+          "archiving",
+          field("timeline", timeline.name()),
+          field("archived-revision", head == null ? 0 : head.to().revision()),
+          field("key-id", options.keys().toString()));
+      BaseKeeper keeper =
+          new BaseKeeper(
+              sources, options, timeline, status, baseLane, rng.split("bases " + rng.next()));
+      bases = keeper;
+      deltas =
+          new DeltaShipper(
+              sources,
+              new SegmentWriter(timeline, options.objectBytes(), rng),
+              records,
+              worker,
+              status,
+              keeper::wake,
+              head);
+      worker.run(deltas::round);
+    }
+  }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.archive.DamagedObjectException;
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.SegmentWriter;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the archive restorable, quick to restore, and bounded.
+ *
+ * <p>It decides from a listing of the archive alone, so it also notices objects that have
+ * disappeared. It uploads a base if no complete base with the current key leads to the newest
+ * delta, if the deltas since the base take much longer to restore than a new base, or if the base
+ * is old and the store has changed.
+ */
+@OnLane("archive-base")
+final class BaseKeeper {
+  private static final long SURVEY_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long BASE_AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+
+  /** The bytes that a restore could download in the time that it spends on one more request. */
+  private static final long REQUEST_BYTES = 128 << 10;
+
+  /** Deltas of a lower cost never cause a base. */
+  private static final long COST_MIN = 1L << 30;
+
+  private final ArchiveSources sources;
+  private final ArchiveOptions options;
+  private final Timeline timeline;
+  private final ArchiveStatus status;
+  private final Lane lane;
+  private final Rng rng;
+  private final Worker worker;
+  private final Retention retention;
+
+  private @Nullable BaseUpload upload;
+
+  BaseKeeper(
+      ArchiveSources sources,
+      ArchiveOptions options,
+      Timeline timeline,
+      ArchiveStatus status,
+      Lane lane,
+      Rng rng) {
+    this.sources = sources;
+    this.options = options;
+    this.timeline = timeline;
+    this.status = status;
+    this.lane = lane;
+    this.rng = rng;
+    this.worker = new Worker(sources, lane, status, ArchiveStatus.Activity.BASE);
+    this.retention = new Retention(timeline);
+  }
+
+  /** The cost of restoring a delta, in bytes. */
+  static long costOf(Segment delta) {
+    return delta.bytes() + Scale.bytes(REQUEST_BYTES);
+  }
+
+  /** The cost of new deltas at which {@link #wake} should be called. */
+  static long costBetweenSurveys() {
+    return Scale.bytes(COST_MIN) / 4;
+  }
+
+  /** Considers a new base soon. Any thread may call it. */
+  void wake() {
+    lane.execute(() -> {
+      if (upload == null) {
+        worker.after(0, this::survey);
+      }
+    });
+  }
+
+  /** Stops, and leaves an unfinished base to a later retention. Any thread may call it. */
+  void end() {
+    worker.end();
+    lane.execute(() -> {
+      if (upload != null) {
+        upload.close();
+      }
+    });
+  }
+
+  private void survey() throws IOException {
+    Point head = status.head();
+    List<Segment> bases = new ArrayList<>();
+    timeline.listSegments(Segment.BASES, 0, bases::add);
+    status.verified(timeline.verifiedMillis());
+    // Of two bases at one index, the names put the later one last.
+    Optional<String> reason =
+        bases.isEmpty()
+            ? Optional.of("the timeline has no base")
+            : findReason(bases.getLast(), head);
+    if (reason.isPresent()) {
+      beginBase(reason.get());
+      return;
+    }
+    worker.succeeded();
+    worker.after(expire(bases) ? 0 : Scale.nanos(SURVEY_NANOS), this::survey);
+  }
+
+  /** The reason why {@code base} is no longer enough, if there is one. */
+  private Optional<String> findReason(Segment base, Point head) throws IOException {
+    var chain =
+        new Predicate<Segment>() {
+          Point end = base.to();
+          long cost;
+
+          @Override
+          public boolean test(Segment delta) {
+            if (delta.continues(end)) {
+              end = delta.to();
+              cost += costOf(delta);
+            }
+            return true;
+          }
+        };
+    timeline.listSegments(Segment.DELTAS, base.to().index(), chain);
+    if (chain.end.index() < head.index() || !retention.isComplete(base)) {
+      status.unbased();
+      return Optional.of("no complete base leads to the newest delta");
+    }
+    status.based(base, head);
+    try {
+      var _ =
+          new Timeline(timeline.store(), timeline.name(), timeline.keys().withoutOlderKeys())
+              .read(base.name());
+    } catch (DamagedObjectException e) {
+      return Optional.of("the newest base cannot be read with the current key");
+    }
+    if (chain.cost > Math.max(Scale.bytes(COST_MIN), 2 * base.bytes())) {
+      return Optional.of("the deltas have outgrown the newest base");
+    }
+    long ageMillisMax =
+        options.retentionMillis() == 0
+            ? BASE_AGE_MILLIS_MAX
+            : Math.min(options.retentionMillis(), BASE_AGE_MILLIS_MAX);
+    return chain.cost > 0 && sources.wallMillis() - base.millis() > ageMillisMax
+        ? Optional.of("the newest base is old")
+        : Optional.empty();
+  }
+
+  private void beginBase(String reason) {
+    sources.context().log().info("uploading a base to the archive", field("reason", reason));
+    BaseUpload begun =
+        new BaseUpload(sources, new SegmentWriter(timeline, options.objectBytes(), rng));
+    upload = begun;
+    // The engine must have reached the start of the deltas, or they would not continue the base.
+    Worker.Step step = () -> continueBase(begun);
+    worker.when(sources.flushed().flush(), step, step);
+  }
+
+  private void continueBase(BaseUpload running) {
+    Segment base;
+    try {
+      base = running.step();
+    } catch (IOException | StorageException e) {
+      if (e instanceof IOException && running.mayRetry()) {
+        worker.failed(e, () -> continueBase(running));
+      } else {
+        running.abandon(e);
+        upload = null;
+        worker.failed(e, this::survey);
+      }
+      return;
+    }
+    if (base == null) {
+      worker.after(0, () -> continueBase(running));
+      return;
+    }
+    upload = null;
+    status.uploaded(base);
+    sources
+        .context()
+        .log()
+        .info(
+            "uploaded a base to the archive",
+            field("revision", base.to().revision()),
+            field("bytes", base.bytes()));
+    worker.after(0, this::survey);
+  }
+
+  /** Returns whether more objects have expired. A failure waits for the next survey. */
+  private boolean expire(List<Segment> bases) {
+    if (options.retentionMillis() == 0) {
+      return false;
+    }
+    try {
+      boolean more = retention.deleteSome(bases, sources.wallMillis() - options.retentionMillis());
+      status.succeeded(ArchiveStatus.Activity.RETENTION);
+      return more;
+    } catch (IOException e) {
+      status.failed(ArchiveStatus.Activity.RETENTION, e);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import io.cairn.kernel.archive.Item;
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.SegmentWriter;
+import io.cairn.kernel.snapshot.SnapshotReader;
+import io.cairn.kernel.state.StoredNumbers;
+import io.cairn.spi.consensus.SnapshotSource;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Uploads one base in small steps. Its content is the snapshot that a member would receive. */
+@OnLane("archive-base")
+final class BaseUpload implements AutoCloseable {
+  /** How long an object is retried. The last parts of a snapshot keep a view of the engine open. */
+  private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+
+  private final ArchiveSources sources;
+  private final SegmentWriter out;
+  private final SnapshotSource snapshot;
+
+  /** The first part after the records, until the records have been uploaded. */
+  private @Nullable Bytes firstLaterPart;
+
+  /** The number of objects with records; -1 until all of them are uploaded. */
+  private int recordParts = -1;
+
+  /** The numbers of the snapshot, once all of it has been read. */
+  private @Nullable StoredNumbers end;
+
+  private boolean finishing;
+  private boolean broken;
+  private long millis;
+  private long progressNanos;
+
+  BaseUpload(ArchiveSources sources, SegmentWriter out) {
+    this.sources = sources;
+    this.out = out;
+    this.snapshot = sources.snapshots().send(Bytes.EMPTY);
+    this.progressNanos = sources.context().time().nanos();
+    out.begin(sources.wallMillis());
+  }
+
+  /**
+   * Reads a part of the snapshot or uploads an object. After a failure, the next call repeats the
+   * step.
+   *
+   * @return the base once it is complete, otherwise null
+   */
+  @Nullable Segment step() throws IOException {
+    if (end != null && finishing) {
+      Point point = new Point(end.appliedIndex(), end.revision());
+      return out.finish(Segment.Kind.BASE, point, point, millis);
+    }
+    if (end != null) {
+      out.uploadPart();
+      out.add(new Item.RecordParts(recordParts));
+      finishing = true;
+    } else if (firstLaterPart != null) {
+      out.uploadPart();
+      recordParts = out.parts();
+      out.add(new Item.SnapshotPart(firstLaterPart));
+      firstLaterPart = null;
+    } else if (out.isFull()) {
+      out.uploadPart();
+    } else {
+      readPart();
+    }
+    progressNanos = sources.context().time().nanos();
+    return null;
+  }
+
+  /** Whether a step that has failed should be repeated. */
+  boolean mayRetry() {
+    return !broken
+        && sources.context().time().nanos() - progressNanos < Scale.nanos(RETRY_NANOS_MAX);
+  }
+
+  /** Gives the base up because of {@code failure}, and tries to free the space of its parts. */
+  void abandon(Exception failure) {
+    close();
+    try {
+      // If the upload of the final object has failed, the object may exist nevertheless.
+      if (!finishing) {
+        out.deleteParts();
+      }
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+
+  private void readPart() throws IOException {
+    Bytes part;
+    try {
+      part = snapshot.next();
+    } catch (IllegalStateException replaced) {
+      broken = true;
+      throw new IOException("the member installed a snapshot while it uploaded a base", replaced);
+    }
+    if (snapshot.fallsBehind()) {
+      broken = true;
+      throw new IOException("the object store accepts data more slowly than clients write it");
+    }
+    Bytes present = Objects.requireNonNull(part);
+    if (SnapshotReader.isRecordPart(present)) {
+      // The snapshot is cut at its last part of records.
+      millis = sources.wallMillis();
+    } else if (recordParts < 0) {
+      firstLaterPart = present;
+      return;
+    }
+    out.add(new Item.SnapshotPart(present));
+    end = SnapshotReader.findEnd(present).orElse(null);
+  }
+}

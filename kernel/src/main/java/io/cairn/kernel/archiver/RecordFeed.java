@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import io.cairn.kernel.archive.Item;
+import io.cairn.kernel.archive.SegmentWriter;
+import io.cairn.kernel.records.RecentCursor;
+import io.cairn.kernel.records.RecordFormat;
+import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.state.RevisionPins;
+import io.cairn.kernel.state.State;
+import io.cairn.kernel.state.StateStore;
+import io.cairn.kernel.state.StoredNumbers;
+import io.cairn.kernel.state.Tables;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Copies consecutive records into a delta, from the recent log if it still has them and otherwise
+ * from the engine. It holds compaction back, for a bounded time, until the records are archived. No
+ * view is open during an upload.
+ */
+@OnLane("archive")
+final class RecordFeed implements AutoCloseable {
+  private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
+  private static final long HELD_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
+
+  /** The bound while a client waits for a compaction, or the store is close to its quota. */
+  private static final long URGENT_HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+  /** The value of {@link #sub} after the last record of a revision. */
+  private static final int ALL = Integer.MAX_VALUE;
+
+  /** The result of copying. */
+  enum Outcome {
+    /** All records have been copied. */
+    COPIED,
+    /** Some records are on their way from the recent log to the engine. */
+    NOT_YET,
+    /** Compaction has removed some records. */
+    FREED
+  }
+
+  private final ArchiveSources sources;
+  private RevisionPins.Pin pin;
+
+  /** The store whose records the pin protects. An installed snapshot has another one. */
+  private StateStore pinnedStore;
+
+  // Written by the archive lane, and read by the compaction lane through the pin.
+  private volatile boolean nearQuota;
+
+  // The last record that was copied.
+  private long main;
+  private int sub;
+
+  RecordFeed(ArchiveSources sources) {
+    this.sources = sources;
+    this.pinnedStore = sources.state().store();
+    this.pin = sources.pins().pinAll(this::heldNanosMax);
+  }
+
+  /** Continues after {@code revision}, and lets compaction free the records up to it. */
+  void resumeAfter(long revision) {
+    main = revision;
+    sub = ALL;
+    if (!isPinned(sources.state())) {
+      pin.close();
+      pinnedStore = sources.state().store();
+      pin = sources.pins().pinAll(this::heldNanosMax);
+    }
+    pin.advance(revision);
+    long quota = sources.context().options().effectiveQuotaBytes();
+    nearQuota = sources.flushed().engine().size().inUseBytes() > quota - quota / 4;
+  }
+
+  /** Adds the records up to {@code revision} to {@code out}, and uploads the parts that fill up. */
+  Outcome copyUpTo(long revision, SegmentWriter out) throws IOException {
+    while (firstMissing() <= revision) {
+      if (out.isFull()) {
+        out.uploadPart();
+      }
+      State state = sources.state();
+      RecentCursor recent = state.recent().from(firstMissing());
+      if (recent != null) {
+        copyRecent(recent, revision, out);
+      } else {
+        Outcome outcome = copyStored(state, revision, out);
+        if (outcome != Outcome.COPIED) {
+          return outcome;
+        }
+      }
+    }
+    return Outcome.COPIED;
+  }
+
+  @Override
+  public void close() {
+    pin.close();
+  }
+
+  /** Copies records until {@code out} is full. */
+  private void copyRecent(RecentCursor records, long revision, SegmentWriter out) {
+    while (records.next() && records.main() <= revision) {
+      if (records.main() > main || records.sub() > sub) {
+        if (out.isFull()) {
+          return;
+        }
+        add(
+            new RevisionKey(records.main(), records.sub(), records.isTombstone()),
+            records.stored(),
+            out);
+      }
+    }
+    complete(revision);
+  }
+
+  /** Copies records until {@code out} is full or the engine has no more. */
+  private Outcome copyStored(State state, long revision, SegmentWriter out) {
+    try (StorageView view = state.store().tryView()) {
+      if (view == null) {
+        return Outcome.NOT_YET;
+      }
+      StoredNumbers stored = StoredNumbers.of(view);
+      long first = firstMissing();
+      if (first <= stored.compactRevision() && !(isPinned(state) && pin.revision() < first)) {
+        return Outcome.FREED;
+      }
+      long last = Math.min(revision, stored.revision());
+      if (last < first) {
+        return Outcome.NOT_YET;
+      }
+      Bytes from = RevisionKey.encode(first, sub == ALL ? 0 : sub + 1, false);
+      try (Cursor records = view.scan(Tables.REVISIONS, from, RevisionKey.firstOf(last + 1))) {
+        while (records.next()) {
+          if (out.isFull()) {
+            return Outcome.COPIED;
+          }
+          Bytes key = records.key();
+          add(RevisionKey.parse(key), FORMAT.open(key, records.value()), out);
+        }
+      }
+      complete(last);
+      return Outcome.COPIED;
+    }
+  }
+
+  private void add(RevisionKey at, Bytes record, SegmentWriter out) {
+    if (at.sub() == 0 ? at.main() != main + 1 : at.main() != main || at.sub() - 1 != sub) {
+      throw missingRecord();
+    }
+    out.add(new Item.KeyChange(at, record));
+    main = at.main();
+    sub = at.sub();
+  }
+
+  private void complete(long revision) {
+    if (main != revision) {
+      throw missingRecord();
+    }
+    sub = ALL;
+  }
+
+  private StorageException missingRecord() {
+    return new StorageException.Damaged(
+        "a record of revision "
+            + firstMissing()
+            + " or the next one is missing in table 'revisions'");
+  }
+
+  /** The first revision that may have records that were not copied. */
+  private long firstMissing() {
+    return sub == ALL ? main + 1 : main;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A store has no identity other than the object.
+  private boolean isPinned(State state) {
+    return state.store() == pinnedStore && pin.isKept();
+  }
+
+  private long heldNanosMax(boolean awaited) {
+    return Scale.nanos(awaited || nearQuota ? URGENT_HELD_NANOS_MAX : HELD_NANOS_MAX);
+  }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Deletes the objects of a timeline that no restore within the retention period needs. It keeps the
+ * newest complete base from before the period, and everything after that base.
+ */
+@OnLane("archive-base")
+final class Retention {
+  private static final int DELETIONS_MAX = 2000;
+
+  /**
+   * A part without a final object is deleted once its upload began this long before those of all
+   * remaining bases. The margin covers slow uploads and clocks that differ between members.
+   */
+  private static final long ORPHAN_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+  private final Timeline timeline;
+
+  Retention(Timeline timeline) {
+    this.timeline = timeline;
+  }
+
+  /** Whether all parts of {@code segment} exist. */
+  boolean isComplete(Segment segment) throws IOException {
+    int[] found = {0};
+    timeline.list(
+        segment.id().directory(),
+        "",
+        name -> {
+          found[0] += name.equals(segment.id().partName(found[0])) ? 1 : 0;
+          return true;
+        });
+    return found[0] >= segment.parts();
+  }
+
+  /**
+   * Deletes some expired objects, and returns whether more may remain.
+   *
+   * @param bases all bases, by index
+   * @param horizonMillis the beginning of the retention period
+   */
+  boolean deleteSome(List<Segment> bases, long horizonMillis) throws IOException {
+    // A member with a slow clock must not make its base look older than the preceding ones.
+    int kept = (int) bases.stream().takeWhile(base -> base.millis() <= horizonMillis).count() - 1;
+    while (kept >= 0 && !isComplete(bases.get(kept))) {
+      kept--;
+    }
+    if (kept < 0) {
+      return false;
+    }
+    for (Segment base : bases.subList(0, kept)) {
+      delete(base);
+    }
+    if (deleteDeltas(bases.get(kept).to().index())) {
+      return true;
+    }
+    long begunMillis =
+        bases.stream().skip(kept).mapToLong(base -> base.id().begunMillis()).min().orElseThrow();
+    return deleteBefore(Segment.PARTS, begunMillis - ORPHAN_MILLIS)
+        || deleteBefore(Timeline.VERIFIED, Math.min(horizonMillis, timeline.verifiedMillis()));
+  }
+
+  /** Deletes deltas that end before {@code index}, except for the newest delta of the timeline. */
+  private boolean deleteDeltas(long index) throws IOException {
+    int limit = Scale.count(DELETIONS_MAX);
+    List<Segment> deltas = new ArrayList<>();
+    timeline.listSegments(
+        Segment.DELTAS,
+        0,
+        delta -> deltas.add(delta) && delta.to().index() < index && deltas.size() <= limit);
+    for (Segment delta : deltas.subList(0, Math.max(0, deltas.size() - 1))) {
+      delete(delta);
+    }
+    return deltas.size() > limit;
+  }
+
+  /** Deletes objects of a directory whose names begin with a time before {@code millis}. */
+  private boolean deleteBefore(String directory, long millis) throws IOException {
+    int limit = Scale.count(DELETIONS_MAX);
+    String end = directory + Segment.timeText(millis);
+    List<String> names = new ArrayList<>();
+    timeline.list(
+        directory, "", name -> name.compareTo(end) < 0 && names.add(name) && names.size() < limit);
+    for (String name : names) {
+      timeline.delete(name);
+    }
+    return names.size() == limit;
+  }
+
+  /** Deletes the final object first, so that a reader never finds a segment without its parts. */
+  private void delete(Segment segment) throws IOException {
+    for (int number = segment.parts(); number >= 0; number--) {
+      timeline.delete(segment.objectName(number));
+    }
+  }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the steps of one activity on a lane, for one term of leadership. At most one step is
+ * scheduled at a time. A step that fails is reported and repeated after a growing delay.
+ */
+@OnLane("archive or archive-base")
+final class Worker {
+  private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+
+  /** A step, which schedules its successor. */
+  @FunctionalInterface
+  interface Step {
+    void run() throws IOException;
+  }
+
+  private final ArchiveSources sources;
+  private final Lane lane;
+  private final ArchiveStatus status;
+  private final ArchiveStatus.Activity activity;
+
+  private Scheduler.Cancellable timer = () -> {};
+  private long retryNanos = RETRY_NANOS_MIN;
+
+  // Any thread may end the worker. A step that is running then continues to its end.
+  private volatile boolean ended;
+
+  Worker(ArchiveSources sources, Lane lane, ArchiveStatus status, ArchiveStatus.Activity activity) {
+    this.sources = sources;
+    this.lane = lane;
+    this.status = status;
+    this.activity = activity;
+  }
+
+  /** Schedules {@code step} in place of the one that is scheduled. */
+  void after(long delayNanos, Step step) {
+    timer.cancel();
+    timer = sources.context().scheduler().after(delayNanos, lane, () -> run(step));
+  }
+
+  /** Runs {@code next} when {@code stage} has succeeded, or {@code retry} if it has failed. */
+  void when(CompletionStage<?> stage, Step next, Step retry) {
+    timer.cancel();
+    var _ =
+        stage.whenComplete((_, failure) ->
+            lane.execute(() -> {
+              if (failure == null) {
+                run(next);
+              } else {
+                // The member may have lost its majority, which is not a failure of the archive.
+                after(Scale.nanos(RETRY_NANOS_MIN), retry);
+              }
+            }));
+  }
+
+  /** Runs {@code step} now. */
+  void run(Step step) {
+    if (ended) {
+      return;
+    }
+    try {
+      step.run();
+    } catch (IOException | StorageException e) {
+      if (e instanceof StorageException.Damaged damage) {
+        sources.flushed().damaged(damage);
+      }
+      failed(e, step);
+    }
+  }
+
+  /** Reports {@code failure}, and schedules {@code retry}. */
+  void failed(Exception failure, Step retry) {
+    if (!ended) {
+      status.failed(activity, failure);
+      after(Scale.nanos(retryNanos), retry);
+      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+    }
+  }
+
+  /** Reports that the activity has reached its goal. */
+  void succeeded() {
+    retryNanos = RETRY_NANOS_MIN;
+    status.succeeded(activity);
+  }
+
+  /** Runs no further steps. Any thread may call it. */
+  void end() {
+    ended = true;
+  }
+}

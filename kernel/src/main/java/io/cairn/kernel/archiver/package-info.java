@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The continuous backup of a cluster: the leader uploads what it has applied to an object store.
+ *
+ * <p>The archiver ships results, not requests. Only applied entries are archived, and all members
+ * apply the same entries. So two leaders that upload overlapping ranges do no harm, and nothing is
+ * executed at a restore.
+ *
+ * <p>The lane {@code archive} uploads deltas, and the lane {@code archive-base} uploads bases and
+ * deletes expired objects. Both only read the member's state, so no request waits for the object
+ * store. Nothing is queued while the store is unavailable. The archiver later catches up from the
+ * recent log, the engine and the change journal, or records a gap.
+ *
+ * <p>Start at {@link io.cairn.kernel.archiver.Archiver}.
+ */
+@NullMarked
+package io.cairn.kernel.archiver;
+
+import org.jspecify.annotations.NullMarked;

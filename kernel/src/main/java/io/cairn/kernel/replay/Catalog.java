@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.replay;
+
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.Timeline;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The listing of a timeline, and what can be restored according to the names in it. */
+public final class Catalog {
+  /**
+   * Consecutive revisions that can be restored.
+   *
+   * @param firstMillis the time of the first revision
+   * @param lastMillis the time of the last revision
+   */
+  public record Range(long firstRevision, long firstMillis, long lastRevision, long lastMillis) {}
+
+  /** All segments, by the index of their end. A base precedes the deltas that end with it. */
+  private final List<Segment> segments;
+
+  private final List<String> foreign;
+
+  private Catalog(List<Segment> segments, List<String> foreign) {
+    this.segments = segments;
+    this.foreign = foreign;
+  }
+
+  /** Lists the bases and deltas of {@code timeline}. */
+  public static Catalog list(Timeline timeline) throws IOException {
+    List<Segment> segments = new ArrayList<>();
+    List<String> foreign = new ArrayList<>();
+    for (String directory : List.of(Segment.BASES, Segment.DELTAS)) {
+      timeline.list(
+          directory,
+          "",
+          name -> {
+            Segment.parse(name)
+                .ifPresentOrElse(segments::add, () -> foreign.add(timeline.path(name)));
+            return true;
+          });
+    }
+    segments.sort(Comparator.comparingLong(segment -> segment.to().index()));
+    return new Catalog(List.copyOf(segments), List.copyOf(foreign));
+  }
+
+  /** All bases and deltas, in the order of their ends. */
+  public List<Segment> segments() {
+    return segments;
+  }
+
+  /** The objects among the bases and deltas whose names Cairn has not made. They are ignored. */
+  public List<String> foreign() {
+    return foreign;
+  }
+
+  /** The revisions that can be restored if no object is damaged, in order. */
+  public List<Range> ranges() {
+    List<Range> ranges = new ArrayList<>();
+    long reachedIndex = -1;
+    for (Segment segment : segments) {
+      if (segment.kind() == Segment.Kind.BASE || segment.from().index() <= reachedIndex) {
+        reachedIndex = segment.to().index();
+        long revision = segment.to().revision();
+        Range range = new Range(revision, segment.millis(), revision, segment.millis());
+        long covered =
+            segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
+        // A delta of changes is exact from the first reachable point within it.
+        while (!ranges.isEmpty()
+            && ranges.getLast().lastRevision() + 1
+                >= Math.min(covered + 1, range.firstRevision())) {
+          Range earlier = ranges.removeLast();
+          range =
+              new Range(
+                  earlier.firstRevision(),
+                  earlier.firstMillis(),
+                  revision,
+                  Math.max(earlier.lastMillis(), range.lastMillis()));
+        }
+        ranges.add(range);
+      }
+    }
+    return ranges;
+  }
+
+  /** The same listing without the segments that satisfy {@code unusable}. */
+  Catalog without(Predicate<Segment> unusable) {
+    return new Catalog(segments.stream().filter(unusable.negate()).toList(), foreign);
+  }
+
+  /**
+   * Plans the way to {@code target} from the newest base before it. An older base cannot lead
+   * further, because its deltas pass the newer base.
+   *
+   * @param target its index is {@link Long#MAX_VALUE} for the last state with its revision
+   * @return nothing if there is no base before the target
+   */
+  Optional<Chain> plan(Point target) {
+    return segments.reversed().stream()
+        .filter(segment -> segment.kind() == Segment.Kind.BASE && segment.to().isWithin(target))
+        .findFirst()
+        .map(base -> plan(base, target));
+  }
+
+  private Chain plan(Segment base, Point target) {
+    List<Segment> chain = new ArrayList<>(List.of(base));
+    Point end = base.to();
+    for (Segment delta : segments) {
+      if (end.index() == target.index() || !delta.continues(end)) {
+        continue;
+      }
+      if (delta.to().isWithin(target)) {
+        chain.add(delta);
+        end = delta.to();
+      } else if (delta.kind() == Segment.Kind.CHANGES) {
+        chain.add(delta);
+        return new Chain(chain, target, true);
+      }
+    }
+    boolean reaches =
+        target.index() == Long.MAX_VALUE ? end.revision() == target.revision() : end.equals(target);
+    return new Chain(chain, end, reaches);
+  }
+}

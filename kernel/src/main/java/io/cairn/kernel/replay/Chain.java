@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.replay;
+
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import java.util.List;
+
+/**
+ * A base and the deltas that lead from it towards a target.
+ *
+ * @param segments the base, and then the deltas in order
+ * @param end the target if the chain reaches it, otherwise the end of the last segment
+ */
+record Chain(List<Segment> segments, Point end, boolean reachesTarget) {
+  /** The size of the content of all segments. */
+  long bytes() {
+    return segments.stream().mapToLong(Segment::bytes).sum();
+  }
+}

@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.replay;
+
+import io.cairn.kernel.archive.Item;
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.snapshot.SnapshotReader;
+import io.cairn.kernel.state.ChangeJournal;
+import io.cairn.kernel.state.StoredNumbers;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over a chain. It returns the records in order, and collects the leases, the users and
+ * the compact revision on the way. These are complete once {@link #next} has returned false.
+ *
+ * <p><b>Failure.</b> {@link DamagedObjectException} for an object that is missing or invalid.
+ */
+@OnLane("caller")
+final class Replay {
+  private final Timeline timeline;
+  private final Executor downloads;
+  private final Chain chain;
+  private final LongConsumer progress;
+  private final ItemStream deltaItems;
+  private final Map<String, NavigableMap<Bytes, Bytes>> tables = new TreeMap<>();
+
+  /** The rows that take effect at the next point. */
+  private final List<Mutation> pendingRows = new ArrayList<>();
+
+  private @Nullable SnapshotReader base;
+
+  /** The position of the current segment in the chain. */
+  private int position;
+
+  private boolean ended;
+
+  /** The point at which the current delta was entered. The delta may begin earlier. */
+  private Point entered;
+
+  private RevisionKey at = new RevisionKey(0, 0, false);
+  private Bytes record = Bytes.EMPTY;
+  private long revision;
+  private long millis;
+  private long compactRevision = -1;
+
+  Replay(Timeline timeline, Executor downloads, Chain chain, LongConsumer progress) {
+    this.timeline = timeline;
+    this.downloads = downloads;
+    this.chain = chain;
+    this.progress = progress;
+    this.deltaItems =
+        new ItemStream(
+            timeline,
+            downloads,
+            chain.segments().stream()
+                .skip(1)
+                .flatMap(delta -> ItemStream.objects(delta, 0, delta.parts() + 1).stream())
+                .toList(),
+            progress);
+    this.entered = segment().to();
+    this.revision = entered.revision();
+    this.millis = segment().millis();
+  }
+
+  /** Moves to the next record. Returns false after the last one. */
+  boolean next() throws IOException {
+    try {
+      return position == 0 ? nextOfBase() || nextOfDeltas() : nextOfDeltas();
+    } catch (IllegalArgumentException e) {
+      throw ItemStream.malformed(timeline, segment().name(), e);
+    }
+  }
+
+  RevisionKey at() {
+    return at;
+  }
+
+  Bytes record() {
+    return record;
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  /** The time at which the cluster was at the revision, to a tenth of a second. */
+  long millis() {
+    return millis;
+  }
+
+  long compactRevision() {
+    return compactRevision;
+  }
+
+  /** The rows of one of {@link ChangeJournal#TABLES}. */
+  NavigableMap<Bytes, Bytes> rows(Table table) {
+    return tables.computeIfAbsent(table.name(), _ -> new TreeMap<>());
+  }
+
+  private Segment segment() {
+    return chain.segments().get(position);
+  }
+
+  private boolean nextOfBase() throws IOException {
+    if (ended) {
+      return false;
+    }
+    SnapshotReader reader = base != null ? base : openBase();
+    base = reader;
+    if (reader.next()) {
+      at = reader.at();
+      record = reader.record();
+      return true;
+    }
+    StoredNumbers numbers = reader.finish(this::apply);
+    require(
+        new Point(numbers.appliedIndex(), numbers.revision()).equals(entered),
+        "the snapshot is not of the point in its name");
+    compactRevision = numbers.compactRevision();
+    leaveSegment();
+    return false;
+  }
+
+  private SnapshotReader openBase() throws IOException {
+    Segment segment = segment();
+    if (!(ItemStream.first(timeline, segment.name()) instanceof Item.RecordParts(int count))
+        || count > segment.parts()) {
+      throw new IllegalArgumentException("it does not describe a base");
+    }
+    return new SnapshotReader(parts(0, count), parts(count, segment.parts()));
+  }
+
+  private SnapshotReader.Parts parts(int from, int to) {
+    ItemStream items =
+        new ItemStream(timeline, downloads, ItemStream.objects(segment(), from, to), progress);
+    return () ->
+        switch (items.next()) {
+          case null -> null;
+          case Item.SnapshotPart(Bytes part) -> part;
+          case Item _ -> throw new IllegalArgumentException("a base has an item of a delta");
+        };
+  }
+
+  private boolean nextOfDeltas() throws IOException {
+    while (!ended) {
+      switch (nextItem()) {
+        case Item.KeyChange change -> {
+          if (change.at().main() > chain.end().revision()) {
+            endWithinDelta();
+          } else if (change.at().main() > entered.revision()) {
+            advance(change);
+            return true;
+          }
+        }
+        case Item.RowChange(Mutation row) -> pendingRows.add(row);
+        case Item.Reached reached -> reach(reached);
+        case Item.Previous _ -> {}
+        case Item.SnapshotPart _, Item.RecordParts _ ->
+            throw new IllegalArgumentException("a delta has an item of a base");
+      }
+    }
+    return false;
+  }
+
+  private Item nextItem() throws IOException {
+    Item item = deltaItems.next();
+    if (item == null) {
+      throw new IllegalArgumentException("the delta ends before the point in its name");
+    }
+    return item;
+  }
+
+  private void advance(Item.KeyChange change) {
+    RevisionKey next = change.at();
+    require(
+        next.sub() == 0
+            ? next.main() == revision + 1
+            : next.main() == at.main() && next.sub() - 1 == at.sub(),
+        "its records are not consecutive");
+    at = next;
+    record = change.record();
+    revision = next.main();
+    millis = -1;
+  }
+
+  private void reach(Item.Reached reached) {
+    Point point = reached.point();
+    if (!point.isWithin(chain.end())) {
+      end(reached);
+      return;
+    }
+    if (point.index() > entered.index()) {
+      require(point.revision() == revision, "its records do not lead to its revision");
+      pendingRows.forEach(this::apply);
+      compactRevision = reached.compactRevision();
+      millis = reached.millis();
+    }
+    pendingRows.clear();
+    if (point.equals(segment().to())) {
+      entered = point;
+      leaveSegment();
+    }
+  }
+
+  private void endWithinDelta() throws IOException {
+    while (!ended) {
+      if (nextItem() instanceof Item.Reached reached) {
+        end(reached);
+      }
+    }
+  }
+
+  /** Ends before {@code next}, which supplies the time if the last records had none. */
+  private void end(Item.Reached next) {
+    require(revision == chain.end().revision(), "its records do not lead to its revision");
+    millis = millis < 0 ? next.millis() : millis;
+    ended = true;
+  }
+
+  private void leaveSegment() {
+    ended = position + 1 == chain.segments().size();
+    if (!ended) {
+      position++;
+    }
+  }
+
+  /** Applies a change of a row. It copies the bytes, which would keep a whole object in memory. */
+  private void apply(Mutation mutation) {
+    if (!ChangeJournal.TABLES.contains(mutation.table())) {
+      return;
+    }
+    NavigableMap<Bytes, Bytes> rows = rows(mutation.table());
+    switch (mutation) {
+      case Mutation.Put put -> rows.put(put.key().compact(), put.value().compact());
+      case Mutation.Delete delete -> rows.remove(delete.key());
+      case Mutation.DeleteRange(Table _, Bytes from, Bytes to) ->
+          (to.isEmpty() ? rows.tailMap(from, true) : rows.subMap(from, true, to, false)).clear();
+    }
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.state;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the recent changes that leave no record in the history of keys: leases, users and
+ * roles, the compact revision, and the times of entries. The archiver needs them to make every
+ * revision restorable. Followers keep the journal too, so that a new leader can continue the
+ * archive.
+ *
+ * <p>The journal records nothing until it is enabled. It drops the oldest changes at its bound.
+ *
+ * <p><b>Threads.</b> The apply lane writes, and the archive lane reads.
+ */
+@ThreadSafe
+public final class ChangeJournal {
+  /** The tables whose rows are recorded. Members and alarms belong to one cluster only. */
+  public static final List<Table> TABLES = List.of(Tables.LEASES, Tables.AUTH);
+
+  /** The last batch of each window of this length is recorded with its time. */
+  private static final long WINDOW_MILLIS = 100;
+
+  /** The approximate heap size of a change or a row, without keys and values. */
+  private static final long OVERHEAD_BYTES = 128;
+
+  /**
+   * The state after an entry.
+   *
+   * @param millis the time at which this member applied the entry
+   * @param rows the changes that the entry made to {@link #TABLES}
+   */
+  public record Change(
+      long index, long revision, long compactRevision, long millis, List<Mutation> rows) {}
+
+  private final TimeSource time;
+
+  // Written once before the first entry is applied, and read by the apply lane without the lock.
+  private volatile long bytesMax;
+
+  // Guarded by this. The journal holds every change after the entry `startIndex`.
+  private final NavigableMap<Long, Change> changes = new TreeMap<>();
+  private long startIndex;
+  private long bytes;
+  private long millis;
+
+  /** The end of the newest batch. A later change in the same window replaces it. */
+  private @Nullable Change batchEnd;
+
+  /** Creates a disabled journal for a member that has applied {@code appliedIndex}. */
+  public ChangeJournal(TimeSource time, long appliedIndex) {
+    this.time = time;
+    this.startIndex = appliedIndex;
+  }
+
+  /** Starts to record. It must be called before the first entry is applied. */
+  public void enable(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /** Records an entry that has changed the compact revision, or {@code rows} of any table. */
+  public void entryApplied(long index, long revision, long compactRevision, List<Mutation> rows) {
+    if (bytesMax > 0) {
+      List<Mutation> kept = rows.stream().filter(row -> TABLES.contains(row.table())).toList();
+      synchronized (this) {
+        advanceTime();
+        add(new Change(index, revision, compactRevision, millis, kept));
+      }
+    }
+  }
+
+  /** Records the time at which {@code state} was published. */
+  public void batchApplied(State state) {
+    if (bytesMax > 0) {
+      synchronized (this) {
+        advanceTime();
+        if (!changes.containsKey(state.appliedIndex())) {
+          batchEnd =
+              new Change(
+                  state.appliedIndex(),
+                  state.revision(),
+                  state.compactRevision(),
+                  millis,
+                  List.of());
+        }
+      }
+    }
+  }
+
+  /** Forgets everything, because a snapshot as of {@code appliedIndex} has been installed. */
+  public synchronized void restart(long appliedIndex) {
+    changes.clear();
+    bytes = 0;
+    batchEnd = null;
+    startIndex = appliedIndex;
+  }
+
+  /**
+   * The first changes after the entry {@code index}, in order. The newest ones may not be published
+   * yet.
+   *
+   * @return nothing if some of them have been dropped or were never recorded
+   */
+  public synchronized Optional<List<Change>> findAfter(long index, int countMax) {
+    if (index < startIndex) {
+      return Optional.empty();
+    }
+    List<Change> found = new ArrayList<>();
+    for (Change change : changes.tailMap(index, false).values()) {
+      found.add(change);
+      if (found.size() == countMax) {
+        return Optional.of(found);
+      }
+    }
+    if (batchEnd != null && batchEnd.index() > index) {
+      found.add(batchEnd);
+    }
+    return Optional.of(found);
+  }
+
+  /** Reads the clock, which never goes back here, and keeps the last batch of a past window. */
+  private void advanceTime() {
+    millis = Math.max(millis, time.wallMillis());
+    Change last = batchEnd;
+    batchEnd = null;
+    if (last != null && last.millis() / WINDOW_MILLIS != millis / WINDOW_MILLIS) {
+      add(last);
+    }
+  }
+
+  private void add(Change change) {
+    changes.put(change.index(), change);
+    bytes += bytesOf(change);
+    while (bytes > bytesMax) {
+      Change oldest = changes.pollFirstEntry().getValue();
+      bytes -= bytesOf(oldest);
+      startIndex = oldest.index();
+    }
+  }
+
+  private static long bytesOf(Change change) {
+    long sum = OVERHEAD_BYTES;
+    for (Mutation row : change.rows()) {
+      sum += OVERHEAD_BYTES;
+      if (row instanceof Mutation.Put put) {
+        sum += put.key().length() + (long) put.value().length();
+      }
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,401 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.environment.SplitMixRng;
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.kernel.command.Command;
+import io.cairn.kernel.command.CommandCodec;
+import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.replay.ArchiveReader;
+import io.cairn.kernel.replay.ArchivedState;
+import io.cairn.kernel.replay.Catalog;
+import io.cairn.kernel.restore.Restoration;
+import io.cairn.kernel.state.State;
+import io.cairn.kernel.state.Tables;
+import io.cairn.kernel.virtual.CrashingEngine;
+import io.cairn.kernel.virtual.InlineConsensus;
+import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.kernel.virtual.LocalNetwork;
+import io.cairn.kernel.virtual.MemoryEngines;
+import io.cairn.kernel.virtual.NamedCallers;
+import io.cairn.spi.auth.AccessTable;
+import io.cairn.spi.auth.Identity;
+import io.cairn.spi.auth.RoleRecord;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Probe;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.CompactRequest;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.virtualtime.VirtualObjectStore;
+import io.cairn.virtualtime.VirtualTime;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sole member on virtual time that writes an archive, and remembers its state at each revision.
+ */
+final class ArchivingMember implements AutoCloseable {
+  static final int OBJECT_BYTES = 2048;
+
+  private static final InlineConsensus.Entry FOUNDING =
+      new InlineConsensus.Entry(
+          1,
+          1,
+          Bytes.EMPTY,
+          MemberChange.ofInitialMember(KernelWorld.MEMBER, "m5", List.of("http://127.0.0.1:2380"))
+              .encode());
+
+  /** The state at a revision, as clients see it. The hash is 0 at the compact revision. */
+  record Moment(
+      long compactRevision,
+      List<KeyValue> keys,
+      int hash,
+      List<String> leases,
+      List<String> roles) {}
+
+  final VirtualTime time;
+  final VirtualObjectStore store;
+  final List<String> logged = new ArrayList<>();
+  final NavigableMap<Long, Moment> moments = new TreeMap<>();
+
+  // These apply from the next start on.
+  ArchiveKeys keys = ArchiveKeys.NONE;
+  long retentionMillis;
+  long journalBytes = 1 << 20;
+  boolean newTimeline;
+
+  private final Random random;
+  private CrashingEngine engine = new CrashingEngine();
+  private InlineConsensus consensus = new InlineConsensus(KernelWorld.MEMBER, List.of(FOUNDING));
+  private VirtualTime.Life life;
+  private @Nullable Kernel kernel;
+  private @Nullable Archiver archiver;
+  private long leases;
+
+  ArchivingMember(long seed) {
+    this(seed, new VirtualObjectStore(), new VirtualTime());
+  }
+
+  ArchivingMember(long seed, VirtualObjectStore store, VirtualTime time) {
+    this.time = time;
+    this.store = store;
+    this.random = new Random(seed);
+    this.life = time.newLife();
+  }
+
+  /** Starts the member, and waits until it has archived its state. */
+  ArchivingMember start() {
+    life = time.newLife();
+    Kernel opened = open(engine, consensus);
+    kernel = opened;
+    archiver =
+        opened.archiveTo(
+            new ArchiveOptions(
+                store, keys, retentionMillis, OBJECT_BYTES, journalBytes, newTimeline));
+    var _ = opened.start();
+    // A lease without keys expires without a new revision.
+    opened
+        .published()
+        .listen((_, after) ->
+            moments.computeIfPresent(
+                after.revision(),
+                (_, was) ->
+                    new Moment(
+                        was.compactRevision(),
+                        was.keys(),
+                        was.hash(),
+                        leasesOf(opened),
+                        was.roles())));
+    remember();
+    settle();
+    return this;
+  }
+
+  /**
+   * Kills the member. Its engine keeps all commits, so the log replays nothing into the journal.
+   */
+  void crash() {
+    done(kernel().flusher().flush());
+    close();
+    engine = engine.crash(engine.commits());
+    consensus = new InlineConsensus(KernelWorld.MEMBER, consensus.log());
+  }
+
+  /** A member with a copy of this member's current data, not started. */
+  ArchivingMember copy(long seed) {
+    done(kernel().flusher().flush());
+    ArchivingMember copy = new ArchivingMember(seed, store, new VirtualTime());
+    copy.engine = engine.crash(engine.commits());
+    copy.consensus = new InlineConsensus(KernelWorld.MEMBER, consensus.log());
+    return copy;
+  }
+
+  Kernel kernel() {
+    return Objects.requireNonNull(kernel);
+  }
+
+  Archiver archiver() {
+    return Objects.requireNonNull(archiver);
+  }
+
+  long revision() {
+    return kernel().published().state().revision();
+  }
+
+  /** Waits until a healthy archive has caught up. */
+  void settle() {
+    time.passMillis(1_000);
+  }
+
+  void put(String key, String value) {
+    put(key, value, 0);
+  }
+
+  void compact(long revision) {
+    done(kernel().kv().compact(Caller.LOCAL, new CompactRequest(revision, false)));
+    remember();
+  }
+
+  void delete(KeyRange range) {
+    done(kernel().kv().delete(Caller.LOCAL, new DeleteRequest(range, false)));
+    remember();
+  }
+
+  /** Makes random changes of all kinds, while time passes and leases expire. */
+  void work(int changes) {
+    for (int i = 0; i < changes; i++) {
+      String key = "key-" + random.nextInt(40);
+      switch (random.nextInt(16)) {
+        case 0, 1 -> delete(KeyRange.single(Bytes.utf8(key)));
+        case 2 -> delete(KeyRange.prefix(Bytes.utf8("key-" + random.nextInt(4))));
+        case 3 -> {
+          long floor = revision() - random.nextInt(20);
+          if (floor > Math.max(0, kernel().published().state().compactRevision())) {
+            compact(floor);
+          }
+        }
+        case 4, 5 -> {
+          done(kernel().lease().grant(Caller.LOCAL, ++leases, 2 + random.nextInt(5)));
+          put(key, "leased", random.nextBoolean() ? leases : 0);
+        }
+        case 6 -> changeRole("role-" + random.nextInt(4));
+        case 7, 8 -> time.passMillis(random.nextInt(600));
+        default -> put(key, "v".repeat(random.nextInt(200)));
+      }
+      remember();
+    }
+  }
+
+  Timeline timeline() throws IOException {
+    List<String> names = Timeline.listNames(store);
+    assertThat(names).hasSize(1);
+    return new Timeline(store, names.getFirst(), keys);
+  }
+
+  ArchiveReader reader() throws IOException {
+    return new ArchiveReader(timeline(), Runnable::run, (_, _) -> {});
+  }
+
+  /** Restores {@code revision} into a new member, and compares it with this member at that time. */
+  void assertRestores(ArchiveReader reader, long revision) throws IOException {
+    Moment expected = Objects.requireNonNull(moments.get(revision));
+    CrashingEngine restored = new CrashingEngine();
+    int hash;
+    try (ArchivedState state = reader.open(reader.atRevision(revision))) {
+      var _ = new Restoration(state.withHistory(), List.of(), 0).fill(restored, (_, _) -> {});
+      try (StorageView view = restored.view()) {
+        hash = state.hashKv(view);
+      }
+    }
+    VirtualTime.Life own = life;
+    life = time.newLife();
+    try (Kernel member =
+        open(restored, new InlineConsensus(KernelWorld.MEMBER, List.of(FOUNDING)))) {
+      var _ = member.start();
+      assertThat(member.published().state().revision()).isEqualTo(revision);
+      assertThat(momentOf(member)).as("at revision %d", revision).isEqualTo(expected);
+      assertThat(hash).isEqualTo(done(member.maintenance().hashKv(Caller.LOCAL, 0)).hash());
+      life.end();
+    } finally {
+      life = own;
+    }
+  }
+
+  /** Restores every remembered revision that the listing offers, and returns their number. */
+  int assertRestoresAllListed(int step) throws IOException {
+    ArchiveReader reader = reader();
+    int count = 0;
+    for (Catalog.Range range : reader.catalog().ranges()) {
+      for (long revision :
+          moments.subMap(range.firstRevision(), true, range.lastRevision(), true).keySet()) {
+        if (count++ % step == 0 || revision == range.lastRevision()) {
+          assertRestores(reader, revision);
+        }
+      }
+    }
+    assertThat(reader.damage()).isEmpty();
+    return count;
+  }
+
+  /** The value of a metric; the sum if it has labels. */
+  double metric(String name) {
+    double[] sum = {0};
+    archiver()
+        .status()
+        .collect(
+            new MetricSink() {
+              @Override
+              public Values counter(String found, String help) {
+                return gauge(found, help);
+              }
+
+              @Override
+              public Values gauge(String found, String help) {
+                return (value, _) -> sum[0] += found.equals("cairn_archive_" + name) ? value : 0;
+              }
+
+              @Override
+              public Distributions histogram(String found, String help) {
+                throw new AssertionError("the archiver has no histograms");
+              }
+            });
+    return sum[0];
+  }
+
+  <R> R done(CompletionStage<R> stage) {
+    assertThat(time.runUntil(stage.toCompletableFuture()::isDone, 100))
+        .as("the request is answered without delay")
+        .isTrue();
+    return stage.toCompletableFuture().join();
+  }
+
+  @Override
+  public void close() {
+    life.end();
+    if (kernel != null) {
+      kernel.close();
+      kernel = null;
+    }
+  }
+
+  private void put(String key, String value, long lease) {
+    done(
+        kernel()
+            .kv()
+            .put(
+                Caller.LOCAL,
+                new PutRequest(Bytes.utf8(key), Bytes.utf8(value), lease, false, false, false)));
+    remember();
+  }
+
+  private void changeRole(String role) {
+    AuthRequest change =
+        rolesOf(kernel()).contains(role)
+            ? new AuthRequest.RoleDelete(role)
+            : new AuthRequest.RoleAdd(role);
+    consensus.commit(CommandCodec.encode(1, Identity.ANONYMOUS, new Command.Auth(change)));
+  }
+
+  private void remember() {
+    moments.put(revision(), momentOf(kernel()));
+  }
+
+  private Moment momentOf(Kernel member) {
+    State state = member.published().state();
+    return new Moment(
+        state.compactRevision(),
+        done(member.kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL))).kvs().stream()
+            .map(kv -> KeyValueFormat.decode(kv.compact()))
+            .toList(),
+        // There the member responds with a hash from before the compaction, as etcd does.
+        state.compactRevision() == state.revision()
+            ? 0
+            : done(member.maintenance().hashKv(Caller.LOCAL, 0)).hash(),
+        leasesOf(member),
+        rolesOf(member));
+  }
+
+  private static List<String> leasesOf(Kernel member) {
+    return member.leases().listLeases().stream()
+        .map(lease -> lease.id() + ":" + lease.ttlSeconds())
+        .toList();
+  }
+
+  private List<String> rolesOf(Kernel member) {
+    done(member.flusher().flush());
+    List<String> roles = new ArrayList<>();
+    try (StorageView view = member.flusher().engine().view();
+        Cursor rows = view.scan(Tables.AUTH, Bytes.EMPTY, Bytes.EMPTY)) {
+      while (rows.next()) {
+        boolean isRole = AccessTable.kindOf(rows.key()) == AccessTable.Kind.ROLE;
+        roles.add(
+            isRole ? RoleRecord.decode(rows.value()).name() : rows.key() + "=" + rows.value());
+      }
+    }
+    return roles;
+  }
+
+  private Kernel open(CrashingEngine on, InlineConsensus log) {
+    KernelOptions usual = KernelWorld.options(new KernelOptions.Flush(7, 300, 100, 2_000, 1_500));
+    KernelWorld.Guard guard = NamedCallers.guard(1 << 20);
+    return Kernel.open(
+        new KernelOptions(
+            usual.clusterId(),
+            usual.memberId(),
+            usual.maxRequestBytes(),
+            usual.maxTxnOps(),
+            usual.quotaBytes(),
+            usual.electionMillis(),
+            usual.requestTimeoutMillis(),
+            false,
+            usual.watch(),
+            usual.cluster(),
+            usual.retention(),
+            // Flushed records leave the memory early, so that the archiver reads the engine too.
+            new KernelOptions.Memory(0, 1 << 16),
+            usual.flush()),
+        new Kernel.Parts(
+            on,
+            new MemoryEngines(),
+            log,
+            new LocalNetwork().join(KernelWorld.MEMBER, "http://127.0.0.1:2380"),
+            guard.access(),
+            guard.authenticator()),
+        new Kernel.Environment(
+            life, time, new SplitMixRng(random.nextLong()), new Log(), Probe.NONE));
+  }
+
+  private final class Log implements EventLog {
+    @Override
+    public boolean writes(Level level) {
+      return true;
+    }
+
+    @Override
+    public void log(Level level, String message, Field... fields) {
+      logged.add(message + " " + List.of(fields));
+    }
+  }
+}

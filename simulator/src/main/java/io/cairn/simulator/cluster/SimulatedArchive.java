@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.cluster;
+
+import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.archiver.ArchiveOptions;
+import io.cairn.kernel.replay.ArchiveReader;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.VirtualObjectStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The object store of a simulated cluster. It is slow, loses responses, and has outages. */
+@OnLane("simulation")
+public final class SimulatedArchive {
+  private static final long MILLI = 1_000_000;
+
+  private final VirtualObjectStore store = new VirtualObjectStore();
+  private final EventQueue queue;
+  private final Rng dice;
+  private final ArchiveKeys keys;
+  private final long retentionMillis;
+
+  private long outageUntilNanos;
+
+  SimulatedArchive(EventQueue queue, Rng dice) {
+    this.queue = queue;
+    this.dice = dice;
+    this.keys =
+        dice.below(2) == 0
+            ? ArchiveKeys.NONE
+            : ArchiveKeys.parse(Bytes.utf8("7".repeat(64)).toByteArray());
+    this.retentionMillis = dice.below(3) == 0 ? 3_000 : 0;
+    store.inject((step, _) -> misbehave(step));
+  }
+
+  /** The options for one run of a member. */
+  ArchiveOptions options() {
+    return new ArchiveOptions(
+        store,
+        keys,
+        retentionMillis,
+        512 << dice.below(8),
+        dice.below(4) == 0 ? 4096 : 1 << 20,
+        false);
+  }
+
+  /** Ends the faults. */
+  public void heal() {
+    store.heal();
+  }
+
+  /** A reader for each timeline. */
+  public List<ArchiveReader> readers() {
+    try {
+      List<ArchiveReader> readers = new ArrayList<>();
+      for (String name : Timeline.listNames(store)) {
+        readers.add(
+            new ArchiveReader(new Timeline(store, name, keys), Runnable::run, (_, _) -> {}));
+      }
+      return readers;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void misbehave(String step) throws IOException {
+    queue.elapse(dice.below(dice.below(50) == 0 ? 300 : 3) * MILLI);
+    if (dice.below(300) == 0) {
+      outageUntilNanos = queue.now() + dice.below(3_000) * MILLI;
+    }
+    if (queue.now() < outageUntilNanos || dice.below(60) == 0) {
+      throw new IOException("the object store has failed at " + step);
+    }
+  }
+}

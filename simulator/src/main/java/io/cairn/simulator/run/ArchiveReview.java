@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.run;
+
+import io.cairn.kernel.replay.ArchiveReader;
+import io.cairn.kernel.replay.Catalog;
+import io.cairn.simulator.check.ArchiveCheck;
+import io.cairn.simulator.check.Violation;
+import io.cairn.simulator.cluster.SimulatedArchive;
+import io.cairn.simulator.cluster.SimulatedCluster;
+import io.cairn.simulator.cluster.SimulatedMember;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+
+/** Checks the archive of a repaired cluster: it catches up (A2), and it restores exactly (A1). */
+@OnLane("simulation")
+final class ArchiveReview {
+  private static final long SECOND = 1_000_000_000;
+
+  /** This is longer than the time until a leader lists the archive again. */
+  private static final int CATCH_UP_SECONDS = 400;
+
+  /** The number of random revisions. The ends of all ranges are restored too. */
+  private static final int SAMPLES = 120;
+
+  private ArchiveReview() {}
+
+  static List<Violation> run(SimulatedCluster cluster, SimulatedArchive archive, Rng dice) {
+    archive.heal();
+    SimulatedMember leader = cluster.leader();
+    long revision = leader == null ? 1 : leader.kernel().published().state().revision();
+    for (int second = 0; !reaches(archive, revision); second++) {
+      if (second == CATCH_UP_SECONDS) {
+        return List.of(new Violation("A2", "the archive does not reach revision " + revision));
+      }
+      cluster.run(SECOND);
+    }
+    List<Violation> violations = new ArrayList<>();
+    for (ArchiveReader reader : archive.readers()) {
+      cluster.reached().count("archive timelines");
+      reader
+          .catalog()
+          .segments()
+          .forEach(segment -> cluster.reached().count("archived " + segment.kind()));
+      NavigableSet<Long> revisions = sample(reader.catalog().ranges(), dice);
+      cluster.reached().add("archived revisions restored", revisions.size());
+      violations.addAll(
+          ArchiveCheck.run(
+              SimulatedCluster.CLUSTER_ID, cluster.invariants().log(), reader, revisions));
+    }
+    return violations;
+  }
+
+  private static boolean reaches(SimulatedArchive archive, long revision) {
+    return archive.readers().stream()
+        .flatMap(reader -> reader.catalog().ranges().stream())
+        .anyMatch(range -> range.lastRevision() >= revision);
+  }
+
+  private static NavigableSet<Long> sample(List<Catalog.Range> ranges, Rng dice) {
+    NavigableSet<Long> chosen = new TreeSet<>();
+    List<Long> all = new ArrayList<>();
+    for (Catalog.Range range : ranges) {
+      chosen.addAll(List.of(range.firstRevision(), range.lastRevision()));
+      LongStream.rangeClosed(range.firstRevision(), range.lastRevision()).forEach(all::add);
+    }
+    for (int i = 0; i < SAMPLES && !all.isEmpty(); i++) {
+      chosen.add(all.remove(dice.below(all.size())));
+    }
+    return chosen;
+  }
+}

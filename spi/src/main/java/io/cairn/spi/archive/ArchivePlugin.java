@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.spi.archive;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+import java.net.URI;
+
+/**
+ * A plugin of the kind {@code ARCHIVE}. Its name is the scheme of the URLs that it opens, and
+ * {@code --archive-url} chooses it.
+ */
+@ThreadSafe
+public interface ArchivePlugin extends Plugin {
+  /**
+   * Creates the store at {@code url} without contacting it, because a member must start while its
+   * archive is unavailable. In {@code cairnutl}, the context offers only settings, log and clock.
+   *
+   * @param url has no user, query or fragment
+   * @throws IllegalArgumentException with a message for the operator if the URL or an option is
+   *     invalid
+   */
+  ObjectStore open(URI url, PluginContext context);
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.environment;
+
+import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * An object store in a directory, with one file for each object.
+ *
+ * <p>The directory itself must exist. It is usually a mount point, and creating it would hide a
+ * missing volume. An object is written to a hidden file, synced and renamed. Files are readable by
+ * their owner only.
+ */
+@ThreadSafe
+public final class DirectoryStore implements ObjectStore {
+  /** A listing holds at most this many names of a directory in memory. */
+  private static final int PAGE_NAMES = 20_000;
+
+  /**
+   * The JDK copies each read or write through a native buffer of its size, and keeps the buffer.
+   */
+  private static final int TRANSFER_BYTES = 256 << 10;
+
+  private static final String TEMPORARY = ".upload-";
+
+  private final Path root;
+
+  /** Creates a store in {@code root}. It does not touch the directory yet. */
+  public DirectoryStore(Path root) {
+    this.root = root.toAbsolutePath();
+  }
+
+  @Override
+  public void put(String name, Bytes content) throws IOException {
+    Path file = root.resolve(name);
+    Path directory = Objects.requireNonNull(file.getParent());
+    try {
+      requireRoot();
+      createDurably(directory);
+      Path temporary = Files.createTempFile(directory, TEMPORARY, "");
+      try {
+        write(temporary, content);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        var _ = Files.deleteIfExists(temporary);
+      }
+      sync(directory);
+    } catch (IOException e) {
+      throw failure("write", file, e);
+    }
+  }
+
+  @Override
+  public Optional<Bytes> get(String name) throws IOException {
+    Path file = root.resolve(name);
+    try (FileChannel channel = FileChannel.open(file)) {
+      if (channel.size() > OBJECT_BYTES_MAX) {
+        throw new IOException("the file is larger than any object");
+      }
+      ByteBuffer content = ByteBuffer.allocate((int) channel.size());
+      int read = 0;
+      while (read >= 0 && content.position() < content.capacity()) {
+        read =
+            channel.read(
+                content.limit(Math.min(content.capacity(), content.position() + TRANSFER_BYTES)));
+      }
+      return Optional.of(Bytes.of(content.array(), 0, content.position()));
+    } catch (NoSuchFileException e) {
+      requireRoot();
+      return Optional.empty();
+    } catch (IOException e) {
+      throw failure("read", file, e);
+    }
+  }
+
+  @Override
+  public void list(String prefix, String after, Predicate<String> visitor) throws IOException {
+    requireRoot();
+    try {
+      var _ = visit(prefix, after, visitor);
+    } catch (IOException e) {
+      throw failure("list", root.resolve(prefix), e);
+    }
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Path file = root.resolve(name);
+    requireRoot();
+    try {
+      var _ = Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw failure("delete", file, e);
+    }
+    Path directory = Objects.requireNonNull(file.getParent());
+    if (!directory.equals(root)) {
+      // This fails unless the directory is empty, and an empty directory does no harm.
+      var _ = directory.toFile().delete();
+    }
+  }
+
+  @Override
+  public void close() {}
+
+  /** Visits the files below {@code directory}. Returns false once the visitor has declined. */
+  private boolean visit(String directory, String after, Predicate<String> visitor)
+      throws IOException {
+    String done = "";
+    while (true) {
+      NavigableSet<String> page = page(directory, after, done);
+      for (String name : page) {
+        if (!(name.endsWith("/") ? visit(name, after, visitor) : visitor.test(name))) {
+          return false;
+        }
+      }
+      if (page.size() < Scale.count(PAGE_NAMES)) {
+        return true;
+      }
+      done = page.last();
+    }
+  }
+
+  /** The first entries after {@code done} that can hold names after {@code after}. */
+  private NavigableSet<String> page(String directory, String after, String done)
+      throws IOException {
+    NavigableSet<String> page = new TreeSet<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(directory))) {
+      for (Path entry : entries) {
+        String file = entry.getFileName().toString();
+        String name = directory + file;
+        // The name of a directory sorts with its slash. The type is read only if it can matter.
+        boolean passed = (name + "0").compareTo(after) <= 0 || (name + "/").compareTo(done) <= 0;
+        boolean beyond = page.size() == Scale.count(PAGE_NAMES) && name.compareTo(page.last()) > 0;
+        if (passed || beyond || file.startsWith(".") || file.equals("lost+found")) {
+          continue;
+        }
+        boolean isDirectory = Files.isDirectory(entry);
+        if (isDirectory || (name.compareTo(after) > 0 && name.compareTo(done) > 0)) {
+          page.add(isDirectory ? name + "/" : name);
+          if (page.size() > Scale.count(PAGE_NAMES)) {
+            page.removeLast();
+          }
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // A directory exists only while it has objects.
+      return page;
+    } catch (DirectoryIteratorException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    return page;
+  }
+
+  private void requireRoot() throws IOException {
+    if (!Files.isDirectory(root)) {
+      throw new IOException(
+          "the archive directory '" + root + "' does not exist; create it, or mount its volume");
+    }
+  }
+
+  private void createDurably(Path directory) throws IOException {
+    if (!directory.equals(root) && !Files.isDirectory(directory)) {
+      Path parent = Objects.requireNonNull(directory.getParent());
+      createDurably(parent);
+      Files.createDirectories(directory);
+      sync(parent);
+    }
+  }
+
+  private static void write(Path file, Bytes content) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      for (int at = 0; at < content.length(); ) {
+        at +=
+            channel.write(
+                content.slice(at, Math.min(content.length(), at + TRANSFER_BYTES)).asByteBuffer());
+      }
+      channel.force(true);
+    }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    new FileDisk(directory).syncDirectory("");
+  }
+
+  private static IOException failure(String action, Path path, IOException cause) {
+    return new IOException(
+        "cannot " + action + " '" + path + "': " + FileFailure.describe(cause), cause);
+  }
+}

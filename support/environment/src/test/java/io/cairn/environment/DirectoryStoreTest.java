@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.environment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cairn.conformancetests.archive.ArchiveConformance;
+import io.cairn.conformancetests.archive.ArchiveFixture;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The directory store keeps the contract, behind the time limit that a member puts around it. */
+final class DirectoryStoreTest extends ArchiveConformance {
+  @TempDir Path directory;
+
+  @Override
+  protected ArchiveFixture fixture() {
+    return location ->
+        new TimedStore(
+            new DirectoryStore(Files.createDirectories(directory.resolve(location))),
+            Duration.ofMinutes(5));
+  }
+
+  @Test
+  void missingDirectoryIsReportedAndNotCreated() {
+    Path missing = directory.resolve("unmounted");
+    DirectoryStore store = new DirectoryStore(missing);
+
+    assertThatThrownBy(() -> store.put("a/1", Bytes.utf8("x")))
+        .hasMessageContaining("mount its volume");
+    assertThatThrownBy(() -> store.get("a/1")).hasMessageContaining(missing + "' does not exist");
+    assertThatThrownBy(() -> store.list("", "", _ -> true)).isInstanceOf(IOException.class);
+    assertThat(missing).doesNotExist();
+  }
+
+  @Test
+  void listingInPagesIsInByteOrder() throws IOException {
+    List<String> names = List.of("a-b/1", "a.c", "a/1", "a/2", "a/3/1", "a/4", "a0", "b/1", "c");
+    DirectoryStore store = new DirectoryStore(directory);
+    for (String name : names) {
+      store.put(name, Bytes.utf8("x"));
+    }
+    Files.createFile(directory.resolve("a/.upload-1"));
+
+    for (int start = 0; start < names.size(); start++) {
+      String after = start == 0 ? "" : names.get(start - 1);
+      List<String> listed = new Scale(2, 1, 1).call(() -> list(store, after));
+
+      assertThat(listed).isEqualTo(names.subList(start, names.size()));
+    }
+  }
+
+  private static List<String> list(DirectoryStore store, String after) {
+    List<String> listed = new ArrayList<>();
+    try {
+      store.list("", after, listed::add);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return listed;
+  }
+}
