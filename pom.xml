@@ -26,6 +26,7 @@
     <module>spi</module>
     <module>testing/virtual-time</module>
     <module>conformance-tests</module>
+    <module>archive-s3</module>
     <module>auth-rbac</module>
     <module>backend-lmdb</module>
     <module>backend-memory</module>
@@ -96,6 +97,7 @@
     <!-- Dependencies, alphabetical. -->
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <checker-qual.version>4.3.1</checker-qual.version>
     <dagger.version>2.60.1</dagger.version>
@@ -184,6 +186,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
 
       <!-- Our own. -->
       <dependency>
@@ -199,6 +208,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-api-protos</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-archive-s3</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

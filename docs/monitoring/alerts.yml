@@ -106,6 +106,32 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors; further clients will wait"
           action: Raise the limit of open files, or close connections that are not used.
 
+      - alert: CairnArchiveLags
+        expr: cairn_archive_lag_seconds > 60
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the archive of {{ $labels.instance }} lacks the last {{ $value | humanizeDuration }}"
+          action: Look for 'cannot update the archive' in the leader's log. Otherwise a base is being uploaded, or the store is slow.
+
+      - alert: CairnArchiveHasGap
+        expr: increase(cairn_archive_gaps_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} could not archive some revisions"
+          action: Run 'cairnutl archive list' to see the gap, and check that later revisions are restorable.
+
+      - alert: CairnArchiveNotVerified
+        expr: time() - cairn_archive_verified_timestamp_seconds > 2 * 86400 and cairn_archive_active == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "the archive of {{ $labels.instance }} has not been verified for two days"
+          action: Run 'cairnutl archive verify' daily, with credentials that may write its result.
+
       - alert: CairnCertificateExpires
         expr: cairn_tls_certificate_days_left < 14
         for: 1h

@@ -10,6 +10,7 @@
 module io.cairn.spi {
   requires transitive org.jspecify;
 
+  exports io.cairn.spi.archive;
   exports io.cairn.spi.auth;
   exports io.cairn.spi.consensus;
   exports io.cairn.spi.coordination;

@@ -3,6 +3,7 @@ package io.cairn.distribution;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.Choice;
@@ -11,6 +12,8 @@ import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.SplitMixRng;
+import io.cairn.spi.archive.ArchivePlugin;
+import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.auth.Authenticator;
@@ -213,6 +216,15 @@ final class MemberParts implements PluginContext {
   Transport transport(Installed plugin) {
     return create(plugin, TransportPlugin.class, transport -> Optional.of(transport.create(this)))
         .orElseThrow();
+  }
+
+  /** Creates the object store of the archive. Call this once. */
+  ObjectStore archive(ArchiveSettings archive) {
+    return archive
+        .findPlugin()
+        .flatMap(
+            plugin -> create(plugin, ArchivePlugin.class, _ -> Optional.of(archive.open(this))))
+        .orElseGet(() -> archive.open(this));
   }
 
   private <P, T> List<T> parts(Kind kind, Class<P> type, Function<P, Optional<T>> creation) {

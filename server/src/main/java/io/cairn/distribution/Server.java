@@ -32,6 +32,7 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -180,6 +181,7 @@ public final class Server {
     StorageBackend backend = parts.backend();
     tls = parts.tls();
     var _ = parts.access(); // A plugin that cannot start must fail before the directory is created.
+    Optional<Archiving> archiving = Archiving.prepare(config, parts, started);
     MemberNetwork network = parts.network();
     started.add("peer network", network::stop);
     List<ListenAddress> peerAddresses = config.listen().peerAddresses();
@@ -243,6 +245,7 @@ public final class Server {
     exit.handOverWith(() -> handOver(kernel));
     StoreFutures.relay(kernel.departed(), departed);
     started.add("consensus and state machine", kernel::stop);
+    archiving.ifPresent(archive -> archive.attach(kernel, started));
     CompletableFuture<Void> announced =
         (consensus instanceof SharedLogPlugin ? register(kernel) : resume(kernel))
             .toCompletableFuture();

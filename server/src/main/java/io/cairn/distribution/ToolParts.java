@@ -3,6 +3,7 @@ package io.cairn.distribution;
 
 import io.cairn.cli.BackendSource;
 import io.cairn.cli.ToolException;
+import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.plugins.Choice;
@@ -11,6 +12,7 @@ import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
+import io.cairn.kernel.archive.ArchiveKeys;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
@@ -18,6 +20,7 @@ import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import io.cairn.spi.storage.StorageBackend;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -42,8 +45,8 @@ final class ToolParts implements BackendSource {
   }
 
   /**
-   * Reads the server's flags, and the variables of plugins' options. Other variables are ignored,
-   * because a tool often runs in the environment of a server with other settings.
+   * Reads the server's flags, and the variables of the archive and of plugins. Other variables are
+   * ignored, because a tool often runs in the environment of a server with other settings.
    */
   Configuration configure(List<String> flags, Optional<Path> pluginsDir) throws ToolException {
     try {
@@ -52,9 +55,14 @@ final class ToolParts implements BackendSource {
       variables
           .keySet()
           .retainAll(
-              installed.all().stream()
-                  .filter(plugin -> !UNUSED.contains(plugin.kind()))
-                  .flatMap(plugin -> plugin.options().stream())
+              Stream.concat(
+                      ArchiveSettings.options().stream(),
+                      installed.all().stream()
+                          .filter(plugin -> !UNUSED.contains(plugin.kind()))
+                          .flatMap(plugin -> plugin.options().stream()))
+                  // A flag overrides its variable, which the server would refuse.
+                  .filter(option ->
+                      flags.stream().noneMatch(flag -> flag.startsWith("--" + option.name() + "=")))
                   .map(Option::variable)
                   .toList());
       return Configuration.read(flags, variables, _ -> installed);
@@ -66,18 +74,36 @@ final class ToolParts implements BackendSource {
   @Override
   public StorageBackend require(String name, Optional<Path> pluginsDir) throws ToolException {
     Configuration settings = configure(List.of(), pluginsDir);
+    try {
+      StorageBackend backend =
+          (StorageBackend) settings.plugins().choose(Choice.BACKEND, name).plugin();
+      return backend.configure(contextOf(settings));
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public Archive openArchive(List<String> flags, Optional<Path> pluginsDir) throws ToolException {
+    Configuration settings = configure(flags, pluginsDir);
+    try {
+      ArchiveSettings archive =
+          ArchiveSettings.of(settings)
+              .orElseThrow(() -> new ToolException("required flag(s) \"archive-url\" not set"));
+      ArchiveKeys keys = archive.readKeys();
+      return new Archive(archive.url().toString(), archive.open(contextOf(settings)), keys);
+    } catch (IOException | ConfigException | IllegalArgumentException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  private static PluginContext contextOf(Configuration settings) {
     EventLog log =
         new JsonEventLog(
             List.of(new FileOutputStream(FileDescriptor.err)),
             EventLog.Level.WARN,
             JsonEventLog.Form.CONSOLE);
-    try {
-      StorageBackend backend =
-          (StorageBackend) settings.plugins().choose(Choice.BACKEND, name).plugin();
-      return backend.configure(PluginContext.of(settings, log, new SystemTime()));
-    } catch (IllegalArgumentException | IllegalStateException e) {
-      throw new ToolException(e.getMessage(), e);
-    }
+    return PluginContext.of(settings, log, new SystemTime());
   }
 
   @Override

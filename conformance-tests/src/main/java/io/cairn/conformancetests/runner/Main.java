@@ -2,6 +2,7 @@
 package io.cairn.conformancetests.runner;
 
 import io.cairn.conformancetests.StorageKit;
+import io.cairn.conformancetests.archive.ArchiveKit;
 import io.cairn.conformancetests.auth.AccessKit;
 import io.cairn.conformancetests.consensus.ConsensusKit;
 import io.cairn.conformancetests.login.LoginKit;
@@ -21,6 +22,7 @@ public final class Main {
           new TransportKit(),
           new TlsKit(),
           new AccessKit(),
+          new ArchiveKit(),
           new LoginKit(),
           new ProtocolKit());
 

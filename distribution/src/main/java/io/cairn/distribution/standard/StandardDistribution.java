@@ -5,6 +5,7 @@ import dagger.Component;
 import io.cairn.apigrpc.GrpcJavaTransportModule;
 import io.cairn.apigrpc.GrpcTransportModule;
 import io.cairn.apihttp.HttpApiModule;
+import io.cairn.archives3.S3ArchiveModule;
 import io.cairn.authrbac.RbacModule;
 import io.cairn.backendlmdb.LmdbBackendModule;
 import io.cairn.backendmemory.MemoryBackendModule;
@@ -34,6 +35,7 @@ public final class StandardDistribution implements Distribution {
         RaftConsensusModule.class,
         RbacModule.class,
         RocksDbBackendModule.class,
+        S3ArchiveModule.class,
         SqliteBackendModule.class,
         TlsModule.class
       })

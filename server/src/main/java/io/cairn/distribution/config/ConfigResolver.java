@@ -74,6 +74,7 @@ final class ConfigResolver {
     mistakes.check(this::memoryBytes);
     mistakes.check(this::indexBytes);
     mistakes.check(this::tracing);
+    mistakes.check(() -> ArchiveSettings.of(values));
     mistakes.check(() -> new AuditLogOptions(values).resolve());
   }
 

@@ -9,14 +9,15 @@ import static io.cairn.spi.plugin.Option.Type.WORDS;
 
 import java.util.List;
 
-/** The options for auditing, monitoring, logging and tracing. */
+/** The options for backup, auditing, monitoring, logging and tracing. */
 final class ServiceOptions {
   private static final String NO_PPROF = "pprof is specific to Go; use jcmd with the process ID";
 
   private ServiceOptions() {}
 
   static List<OptionSection> sections() {
-    return List.of(AuditLogOptions.section(), monitoring(), logging(), tracing());
+    return List.of(
+        ArchiveSettings.section(), AuditLogOptions.section(), monitoring(), logging(), tracing());
   }
 
   private static OptionSection monitoring() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.plugins;
 
+import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.auth.LoginPlugin;
 import io.cairn.spi.consensus.ConsensusPlugin;
@@ -44,6 +45,7 @@ public record Installed(
           Kind.LOGIN, LoginPlugin.class,
           Kind.TLS, TlsPlugin.class,
           Kind.NETWORK, NetworkPlugin.class,
+          Kind.ARCHIVE, ArchivePlugin.class,
           Kind.EXTENSION, ExtensionPlugin.class);
 
   /** Checks a plugin of the distribution. */

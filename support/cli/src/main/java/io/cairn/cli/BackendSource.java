@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.storage.StorageBackend;
@@ -34,5 +36,17 @@ public interface BackendSource {
    */
   default List<Listed> plugins(Optional<Path> pluginsDir) throws ToolException {
     return List.of();
+  }
+
+  /** An open archive. The caller closes the store. */
+  record Archive(String url, ObjectStore store, ArchiveKeys keys) {}
+
+  /**
+   * Opens the archive that the server would use with {@code flags} and the environment.
+   *
+   * @throws ToolException if no archive is named, or an option is invalid
+   */
+  default Archive openArchive(List<String> flags, Optional<Path> pluginsDir) throws ToolException {
+    throw new ToolException("this distribution cannot read archives");
   }
 }

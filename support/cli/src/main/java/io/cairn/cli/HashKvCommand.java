@@ -73,7 +73,7 @@ final class HashKvCommand implements Cairnutl.Command {
     }
   }
 
-  private static Result result(BackupHash hash) {
+  static Result result(BackupHash hash) {
     long value = Integer.toUnsignedLong(hash.hash());
     SequencedMap<String, String> columns = new LinkedHashMap<>();
     columns.put("HASH", Long.toString(value));

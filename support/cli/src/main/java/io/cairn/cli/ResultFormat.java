@@ -37,6 +37,17 @@ final class ResultFormat {
     };
   }
 
+  /**
+   * Whether {@code name} is {@code json}, for a command whose only other format is {@code simple}.
+   */
+  static boolean isJson(String name) throws ToolException {
+    if (!name.equals("json") && !name.equals("simple")) {
+      throw new ToolException(
+          "unsupported output format; use simple or json", ToolException.FORMAT);
+    }
+    return name.equals("json");
+  }
+
   private static String json(Result result) {
     return result.json().entrySet().stream()
         .map(entry -> JsonString.quote(entry.getKey()) + ":" + json(entry.getValue()))

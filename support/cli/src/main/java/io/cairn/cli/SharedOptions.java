@@ -15,6 +15,37 @@ final class SharedOptions {
 
   private SharedOptions() {}
 
+  /** A switch, which may be followed by true or false. */
+  static OptionSpec flag(String name, String description) {
+    return OptionSpec.builder(name)
+        .type(Boolean.class)
+        .arity("0..1")
+        .fallbackValue("true")
+        .paramLabel("true|false")
+        .description(description)
+        .build();
+  }
+
+  /** The non-negative integer that an option gives, or {@code absent}. */
+  static long number(ParseResult arguments, String name, long absent) throws ToolException {
+    if (!arguments.hasMatchedOption(name)) {
+      return absent;
+    }
+    String given = arguments.matchedOptionValue(name, "");
+    long number;
+    try {
+      number = Long.parseLong(given);
+    } catch (NumberFormatException e) {
+      number = -1;
+    }
+    if (number < 0) {
+      throw new ToolException(
+          "invalid argument \"%s\" for \"%s\" flag: it must be a non-negative integer"
+              .formatted(given, name));
+    }
+    return number;
+  }
+
   static OptionSpec dataDir() {
     return text(DATA_DIR, "DIR", "The data directory of the member.");
   }

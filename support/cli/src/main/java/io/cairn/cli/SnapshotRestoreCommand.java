@@ -1,28 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import static io.cairn.cli.SharedOptions.flag;
 import static io.cairn.cli.SharedOptions.text;
+import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.environment.FileFailure;
 import io.cairn.environment.SystemTime;
-import java.nio.file.Path;
+import io.cairn.kernel.backup.BackupException;
+import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.kernel.restore.Backup;
+import io.cairn.kernel.restore.Restoration;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl snapshot restore}: creates a data directory from a backup. */
+/**
+ * {@code cairnutl snapshot restore}: verifies a whole backup, and then creates a data directory
+ * from it.
+ */
 final class SnapshotRestoreCommand implements Cairnutl.Command {
-  private static final String WAL_DIR = "--wal-dir";
-  private static final String NAME = "--name";
-  private static final String CLUSTER = "--initial-cluster";
-  private static final String TOKEN = "--initial-cluster-token";
-  private static final String ADVERTISED = "--initial-advertise-peer-urls";
   private static final String SKIP_HASH_CHECK = "--skip-hash-check";
   private static final String MAP_SIZE = "--initial-memory-map-size";
   private static final String BUMP = "--bump-revision";
   private static final String MARK_COMPACTED = "--mark-compacted";
-  private static final String BACKEND = "--backend";
 
   private final BackendSource backends;
   private final ClusterFounding founding;
@@ -34,24 +39,15 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
 
   static CommandSpec specification(BackendSource backends, ClusterFounding founding) {
     CommandSpec restore =
-        CommandSpec.wrapWithoutInspection(new SnapshotRestoreCommand(backends, founding))
+        RestoredMember.addOptions(
+                CommandSpec.wrapWithoutInspection(new SnapshotRestoreCommand(backends, founding)))
             .addPositional(SnapshotArguments.file())
-            .addOption(
-                text(
-                    SharedOptions.DATA_DIR, "DIR", "The directory to create; default <name>.etcd."))
-            .addOption(text(WAL_DIR, "DIR", "The directory of the log, as for the server."))
-            .addOption(text(NAME, "NAME", "The member's name; default 'default'."))
-            .addOption(text(CLUSTER, "NAME=URL,...", "All members of the new cluster."))
-            .addOption(text(TOKEN, "TOKEN", "The new cluster's token."))
-            .addOption(text(ADVERTISED, "URL,...", "The member's own peer URLs."))
             .addOption(
                 flag(SKIP_HASH_CHECK, "Accept a file without SHA-256, such as a copied database."))
             .addOption(
                 text(BUMP, "N", "Raise the revision by N, beyond those that clients have seen."))
             .addOption(
                 flag(MARK_COMPACTED, "With --bump-revision: mark earlier revisions as compacted."))
-            .addOption(
-                text(BACKEND, "BACKEND", "The storage backend; by default, the server's default."))
             .addOption(SharedOptions.pluginsDir())
             .addOption(OptionSpec.builder(MAP_SIZE).type(String.class).hidden(true).build());
     restore
@@ -63,16 +59,6 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
     return restore;
   }
 
-  private static OptionSpec flag(String name, String description) {
-    return OptionSpec.builder(name)
-        .type(Boolean.class)
-        .arity("0..1")
-        .fallbackValue("true")
-        .paramLabel("true|false")
-        .description(description)
-        .build();
-  }
-
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     List<String> files = arguments.matchedPositionalValue(0, List.of());
@@ -80,41 +66,85 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
       throw new ToolException(
           "snapshot restore requires exactly one argument", ToolException.ARGUMENTS);
     }
-    String name = arguments.matchedOptionValue(NAME, "default");
-    String backend = arguments.matchedOptionValue(BACKEND, "");
-    Optional<Path> pluginsDir = SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR);
-    SnapshotRestore.Request request =
-        new SnapshotRestore.Request(
-            files.getFirst(),
-            SharedOptions.path(arguments, SharedOptions.DATA_DIR).orElse(Path.of(name + ".etcd")),
-            SharedOptions.path(arguments, WAL_DIR),
-            backend.isEmpty() ? backends.require("", pluginsDir).descriptor().name() : backend,
-            pluginsDir,
-            new ClusterFounding.Origin(
-                name,
-                arguments.matchedOptionValue(CLUSTER, "default=http://localhost:2380"),
-                arguments.matchedOptionValue(TOKEN, "etcd-cluster"),
-                arguments.matchedOptionValue(ADVERTISED, "http://localhost:2380")),
-            arguments.matchedOptionValue(SKIP_HASH_CHECK, false),
-            bump(arguments));
+    String path = files.getFirst();
+    long bump = bump(arguments);
+    EventLog log = new ConsoleLog(terminal.err());
     ProgressLine progress = new ProgressLine(terminal.err(), new SystemTime());
-    new SnapshotRestore(backends, founding, new ConsoleLog(terminal.err()), progress).run(request);
+    RestoredMember member = new RestoredMember(arguments, backends, founding, log, progress);
+    log.info(
+        "restoring snapshot",
+        field("path", path),
+        field("data-dir", member.dataDir().toString()),
+        field("backend", member.backendName()));
+    try (BackupFile file = BackupFile.open(path)) {
+      boolean skipsHash = arguments.matchedOptionValue(SKIP_HASH_CHECK, false);
+      progress.plan(skipsHash ? 3 : 4);
+      Backup backup =
+          Backup.open(
+              skipsHash
+                  ? DatabaseReader.open(file)
+                  : reading(file, progress, "verifying", () -> DatabaseReader.openVerified(file)));
+      judge(backup, log);
+      Restoration.Content content =
+          restore(new Restoration(backup, member.founders(), bump), file, member, progress);
+      log.info(
+          "restored snapshot",
+          field("path", path),
+          field("data-dir", member.dataDir().toString()),
+          field("backend", member.backendName()),
+          field("revision", content.revision()),
+          field("compact-revision", content.compactRevision()));
+    } catch (BackupException | StorageException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    } catch (IOException e) {
+      throw new ToolException("cannot restore '" + path + "': " + FileFailure.describe(e), e);
+    }
+  }
+
+  private static Restoration.Content restore(
+      Restoration restoration, BackupFile file, RestoredMember member, ProgressLine progress)
+      throws IOException, ToolException {
+    Restoration.Content checked =
+        reading(file, progress, "checking", () -> restoration.check((_, _) -> {}));
+    ProgressLine.Step restoring = progress.rows("restoring", checked.rows());
+    return member.create(engine -> {
+      if (!restoration.fill(engine, (rows, _) -> restoring.at(rows)).equals(checked)) {
+        throw new BackupException("the file changed while it was read; restore again");
+      }
+      restoring.end();
+      return checked;
+    });
+  }
+
+  /** Runs a step whose progress is the part of {@code file} that it has read. */
+  private static <T> T reading(
+      BackupFile file, ProgressLine progress, String name, Reading<T> reading) throws IOException {
+    ProgressLine.Step step = progress.bytes(name, file.size());
+    file.onRead(step::add);
+    T result = reading.run();
+    file.onRead(_ -> {});
+    step.end();
+    return result;
+  }
+
+  private interface Reading<T> {
+    T run() throws IOException;
+  }
+
+  /** Logs the parts of a backup that are not restored, or need the operator's attention. */
+  private static void judge(Backup backup, EventLog log) {
+    if (!backup.unknownBuckets().isEmpty()) {
+      log.warn("buckets are not restored", field("buckets", backup.unknownBuckets()));
+    }
+    if (!backup.alarms().isEmpty()) {
+      log.warn(
+          "the backup has active alarms; clear them with 'etcdctl alarm disarm'",
+          field("alarms", backup.alarms().stream().map(alarm -> alarm.kind().name()).toList()));
+    }
   }
 
   private static long bump(ParseResult arguments) throws ToolException {
-    String given = arguments.matchedOptionValue(BUMP, "0");
-    long bump;
-    try {
-      bump = Long.parseLong(given);
-    } catch (NumberFormatException e) {
-      bump = -1;
-    }
-    if (bump < 0) {
-      throw new ToolException(
-          ("invalid argument \"%s\" for \"--bump-revision\" flag: it must be a non-negative"
-                  + " integer")
-              .formatted(given));
-    }
+    long bump = SharedOptions.number(arguments, BUMP, 0);
     boolean marked = arguments.matchedOptionValue(MARK_COMPACTED, false);
     if (bump > 0 && !marked) {
       throw new ToolException(

@@ -24,6 +24,7 @@ final class CodeRules {
   private static final String[] ADAPTERS = {
     "..io.cairn.apigrpc..",
     "..io.cairn.apihttp..",
+    "..io.cairn.archives3..",
     "..io.cairn.authrbac.login..",
     "..io.cairn.backend*..",
     "..io.cairn.benchmarks..",

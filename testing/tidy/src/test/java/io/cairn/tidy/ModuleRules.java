@@ -46,6 +46,7 @@ final class ModuleRules {
       Set.of(
           "apigrpc",
           "apihttp",
+          "archives3",
           "authrbac",
           "consensuspostgres",
           "consensusraft",

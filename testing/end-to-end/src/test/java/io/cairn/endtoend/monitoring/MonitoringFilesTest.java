@@ -28,7 +28,10 @@ final class MonitoringFilesTest {
   void everyMetricThatIsNamedIsPublished() throws Exception {
     try (TestCluster cluster =
         TestCluster.start(
-            folder, "--metrics=extensive", "--audit-log=" + folder.resolve("audit.log"))) {
+            folder,
+            "--metrics=extensive",
+            "--archive-url=" + Files.createDirectory(folder.resolve("archive")),
+            "--audit-log=" + folder.resolve("audit.log"))) {
       MetricsPage page = MetricsPage.of(cluster.members().getFirst());
 
       for (Path file :

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.archives3;
+
+import dagger.Module;
+import dagger.Provides;
+import dagger.multibindings.IntoSet;
+import io.cairn.spi.plugin.Plugin;
+
+/** Adds archives in S3 to a distribution. */
+@Module
+public interface S3ArchiveModule {
+  /** Lists the plugin. */
+  @Provides
+  @IntoSet
+  static Plugin plugin() {
+    return new S3ArchivePlugin();
+  }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.archives3;
+
+import io.cairn.spi.archive.ArchivePlugin;
+import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Settings;
+import java.net.URI;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Opens archives at {@code s3://bucket/prefix}. It loads the AWS SDK only when it opens one. */
+public final class S3ArchivePlugin implements ArchivePlugin {
+  static final String ENDPOINT = "archive-s3-endpoint";
+  static final String REGION = "archive-s3-region";
+  static final String ADDRESSING = "archive-s3-addressing";
+  static final String CREDENTIALS_FILE = "archive-s3-credentials-file";
+
+  /** Called by distributions and by the service loader. */
+  public S3ArchivePlugin() {}
+
+  @Override
+  public PluginDescriptor descriptor() {
+    return PluginDescriptor.of(
+        "s3",
+        PluginDescriptor.Kind.ARCHIVE,
+        PluginDescriptor.SPI_VERSION,
+        "archives in S3 and compatible stores");
+  }
+
+  @Override
+  public List<Option> options() {
+    return List.of(
+        Option.text(ENDPOINT, "URL of an S3-compatible server; by default, Amazon S3."),
+        Option.text(REGION, "Region of the bucket; by default, that of the AWS environment."),
+        Option.of(
+            ADDRESSING,
+            Option.Type.TEXT,
+            "auto",
+            "Where requests name the bucket: path, virtual-host or auto."),
+        Option.text(
+            CREDENTIALS_FILE, "AWS credentials file; by default, the AWS credential chain."));
+  }
+
+  @Override
+  public void check(Settings settings) {
+    if (!List.of("auto", "path", "virtual-host").contains(settings.text(ADDRESSING))) {
+      throw new IllegalArgumentException(
+          "--"
+              + ADDRESSING
+              + " must be auto, path or virtual-host, not '"
+              + settings.text(ADDRESSING)
+              + "'");
+    }
+    if (!settings.text(ENDPOINT).matches("(https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?)?")) {
+      throw new IllegalArgumentException(
+          "--" + ENDPOINT + " must be a URL like https://host:port, without credentials");
+    }
+  }
+
+  @Override
+  public ObjectStore open(URI url, PluginContext context) {
+    check(context.settings());
+    String bucket = url.getAuthority();
+    if (bucket == null || !bucket.matches("[\\w.-]+")) {
+      throw new IllegalArgumentException(
+          "--archive-url must name a bucket, as in s3://bucket/prefix; --"
+              + ENDPOINT
+              + " names the server");
+    }
+    String prefix =
+        Stream.of(url.getPath().split("/", -1))
+            .filter(segment -> !segment.isEmpty())
+            .map(segment -> segment + "/")
+            .collect(Collectors.joining());
+    return new S3Store(S3Clients.create(context.settings()), bucket, prefix);
+  }
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.archives3;
+
+import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.function.Predicate;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** The objects below a prefix of a bucket. It uses four requests that every S3 server has. */
+@ThreadSafe
+final class S3Store implements ObjectStore {
+  private final S3Client client;
+  private final String bucket;
+  private final String root;
+
+  /**
+   * Creates a store that owns {@code client}. The prefix {@code root} is empty or ends with a
+   * slash.
+   */
+  S3Store(S3Client client, String bucket, String root) {
+    this.client = client;
+    this.bucket = bucket;
+    this.root = root;
+  }
+
+  @Override
+  public void put(String name, Bytes content) throws IOException {
+    // Unlike the SDK's factories for arrays, this one does not copy the content.
+    RequestBody body =
+        RequestBody.fromContentProvider(
+            () -> new ByteArrayInputStream(content.array(), content.offset(), content.length()),
+            content.length(),
+            "application/octet-stream");
+    try {
+      var _ =
+          client.putObject(
+              request -> request.bucket(bucket).key(root + name).contentMD5(md5(content)), body);
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("write", name, e);
+    }
+  }
+
+  @Override
+  public Optional<Bytes> get(String name) throws IOException {
+    try {
+      // The SDK repeats the request if the transformer fails with an IOException.
+      return Optional.of(
+          client.getObject(request -> request.bucket(bucket).key(root + name), S3Store::read));
+    } catch (NoSuchKeyException e) {
+      return Optional.empty();
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("read", name, e);
+    }
+  }
+
+  @Override
+  public void list(String prefix, String after, Predicate<String> visitor) throws IOException {
+    ListObjectsV2Request.Builder request =
+        ListObjectsV2Request.builder().bucket(bucket).prefix(root + prefix);
+    if (!after.isEmpty()) {
+      request.startAfter(root + after);
+    }
+    try {
+      for (S3Object object : client.listObjectsV2Paginator(request.build()).contents()) {
+        // Consoles create empty objects that end with a slash to show directories.
+        if (!object.key().endsWith("/") && !visitor.test(object.key().substring(root.length()))) {
+          return;
+        }
+      }
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("list", prefix, e);
+    }
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    try {
+      var _ = client.deleteObject(request -> request.bucket(bucket).key(root + name));
+    } catch (NoSuchKeyException e) {
+      // Amazon S3 reports success here, but some compatible servers do not.
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("delete", name, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
+  private static Bytes read(GetObjectResponse response, AbortableInputStream body)
+      throws IOException {
+    Long length = response.contentLength();
+    if (length == null || length > OBJECT_BYTES_MAX) {
+      body.abort();
+      throw SdkClientException.create("the size of the object is unknown or too large: " + length);
+    }
+    byte[] content = new byte[length.intValue()];
+    if (body.readNBytes(content, 0, content.length) < content.length) {
+      throw new IOException("the connection was closed before the end of the object");
+    }
+    return Bytes.of(content);
+  }
+
+  /** The server verifies this checksum before it stores the object. Object Lock requires it. */
+  private static String md5(Bytes content) {
+    try {
+      MessageDigest md5 = MessageDigest.getInstance("MD5");
+      md5.update(content.array(), content.offset(), content.length());
+      return Base64.getEncoder().encodeToString(md5.digest());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java runtime does not provide MD5", e);
+    }
+  }
+
+  private IOException failure(String action, String name, RuntimeException cause) {
+    String reason =
+        cause instanceof S3Exception refusal && refusal.awsErrorDetails() != null
+            ? "the server responded with status %d, %s: %s"
+                .formatted(
+                    refusal.statusCode(),
+                    refusal.awsErrorDetails().errorCode(),
+                    refusal.awsErrorDetails().errorMessage())
+            : cause.getMessage();
+    return new IOException(
+        "cannot %s 's3://%s/%s%s': %s".formatted(action, bucket, root, name, reason), cause);
+  }
+}

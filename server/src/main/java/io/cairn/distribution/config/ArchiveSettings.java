@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.config;
+
+import io.cairn.distribution.plugins.Installed;
+import io.cairn.environment.DirectoryStore;
+import io.cairn.environment.FileFailure;
+import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.spi.archive.ArchivePlugin;
+import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The options of the continuous backup, which the server and {@code cairnutl} share. */
+public final class ArchiveSettings {
+  private static final String URL = "archive-url";
+  private static final String KEY_FILE = "archive-key-file";
+  private static final String RETENTION = "archive-retention";
+  private static final String FILE = "file";
+  private static final int KEY_FILE_BYTES_MAX = 1 << 20;
+
+  /** A shorter period is almost certainly a mistaken unit, and would delete the backup. */
+  private static final long RETENTION_NANOS_MIN = TimeUnit.HOURS.toNanos(1);
+
+  private final Configuration values;
+  private final URI url;
+
+  private ArchiveSettings(Configuration values, URI url) {
+    this.values = values;
+    this.url = url;
+  }
+
+  static OptionSection section() {
+    return new OptionSection("Continuous backup")
+        .add(
+            URL,
+            Option.Type.TEXT,
+            "",
+            "Archive of all revisions: file:///directory or s3://bucket/prefix.")
+        .add(
+            KEY_FILE,
+            Option.Type.TEXT,
+            "",
+            "File of keys, one per line; the first encrypts the archive.")
+        .add(
+            RETENTION,
+            Option.Type.DURATION,
+            "72h",
+            "How long revisions stay restorable; 0 for ever.");
+  }
+
+  /** The options that tools read from the environment too. */
+  public static List<Option> options() {
+    return section().options();
+  }
+
+  /**
+   * Checks the options. Returns nothing if no archive is configured.
+   *
+   * @throws ConfigException if an option is invalid
+   */
+  public static Optional<ArchiveSettings> of(Configuration values) {
+    if (values.text(URL).isEmpty()) {
+      for (String option : List.of(KEY_FILE, RETENTION)) {
+        if (values.isGiven(option) && !values.text(option).isEmpty()) {
+          throw ConfigException.invalid("--" + option + " has no effect without --" + URL);
+        }
+      }
+      return Optional.empty();
+    }
+    if (values.nanos(RETENTION) != 0 && values.nanos(RETENTION) < RETENTION_NANOS_MIN) {
+      throw ConfigException.invalid(
+          "--" + RETENTION + " must be at least 1h, or 0 to keep everything");
+    }
+    ArchiveSettings settings = new ArchiveSettings(values, parse(values.text(URL)));
+    if (!settings.url.getScheme().equals(FILE) && settings.findPlugin().isEmpty()) {
+      throw ConfigException.invalid(
+          "--%s: this distribution has no archive plugin for '%s:'; the schemes are %s"
+              .formatted(
+                  URL,
+                  settings.url.getScheme(),
+                  Stream.concat(
+                          Stream.of(FILE),
+                          values.plugins().all(PluginDescriptor.Kind.ARCHIVE).stream()
+                              .map(Installed::name))
+                      .toList()));
+    }
+    return Optional.of(settings);
+  }
+
+  /** The URL, which holds no credentials. */
+  public URI url() {
+    return url;
+  }
+
+  /** The retention period; 0 keeps everything. */
+  public long retentionMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(values.nanos(RETENTION));
+  }
+
+  /** The plugin for the URL. A directory needs none. */
+  public Optional<Installed> findPlugin() {
+    return values.plugins().all(PluginDescriptor.Kind.ARCHIVE).stream()
+        .filter(plugin -> plugin.name().equals(url.getScheme()))
+        .findFirst();
+  }
+
+  /** Creates the object store, without contacting it. */
+  public ObjectStore open(PluginContext context) {
+    return findPlugin()
+        .map(plugin -> ((ArchivePlugin) plugin.plugin()).open(url, context))
+        .orElseGet(() -> new DirectoryStore(Path.of(url.getPath())));
+  }
+
+  /** Reads the key file, if there is one. */
+  public ArchiveKeys readKeys() throws IOException {
+    Optional<Path> file = values.path(KEY_FILE);
+    if (file.isEmpty()) {
+      return ArchiveKeys.NONE;
+    }
+    try (InputStream in = Files.newInputStream(file.get())) {
+      return ArchiveKeys.parse(in.readNBytes(KEY_FILE_BYTES_MAX));
+    } catch (IOException e) {
+      throw new IOException("cannot read --" + KEY_FILE + ": " + FileFailure.describe(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("--%s '%s': %s".formatted(KEY_FILE, file.get(), e.getMessage()), e);
+    }
+  }
+
+  /** Errors do not quote the text, which may hold a password. */
+  private static URI parse(String text) {
+    URI url;
+    try {
+      url =
+          text.startsWith("/")
+              ? new URI(FILE, "", text, null, null)
+              : new URI(text.replace(" ", "%20"));
+    } catch (URISyntaxException e) {
+      throw invalidUrl("is not a URL (" + e.getReason() + ")");
+    }
+    if (url.getScheme() == null || url.isOpaque()) {
+      throw invalidUrl("is neither a URL nor an absolute path");
+    }
+    if (String.valueOf(url.getRawAuthority()).matches(".*@.*")
+        || url.getRawQuery() != null
+        || url.getRawFragment() != null) {
+      throw invalidUrl(
+          "must not contain credentials, '?' or '#', for which archive plugins have options");
+    }
+    if (url.getScheme().equals(FILE) && url.getRawAuthority() != null) {
+      throw invalidUrl("needs an absolute path after 'file://'");
+    }
+    return url;
+  }
+
+  private static ConfigException invalidUrl(String problem) {
+    return ConfigException.invalid(
+        "--" + URL + " " + problem + "; write file:///directory or s3://bucket/prefix");
+  }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseLeasesRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseStatus;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.PutResponse;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster under load is killed and restored from its archive. The properties {@code
+ * cairn.archive.keys} and {@code cairn.archive.loss.millis} set the size and the accepted loss.
+ */
+final class ArchiveIT {
+  private static final int KEYS = Integer.getInteger("cairn.archive.keys", 3_000);
+
+  /** The default allows for a machine that is busy with other tests. */
+  private static final long LOSS_MILLIS_MAX = Long.getLong("cairn.archive.loss.millis", 20_000);
+
+  private static final int IN_FLIGHT = 200;
+  private static final List<String> BACKENDS = List.of("rocksdb", "lmdb", "sqlite");
+
+  @TempDir Path folder;
+
+  /** The time at which each revision was acknowledged. */
+  private final NavigableMap<Long, Long> acknowledgedNanos = new ConcurrentSkipListMap<>();
+
+  @Test
+  void killedClusterIsRestoredExactly() throws Exception {
+    assumeThat(Cluster.kind()).isEqualTo(ServerProcess.Kind.CAIRN);
+    String url = "--archive-url=" + Files.createDirectory(folder.resolve("archive")).toUri();
+    String keys = "--archive-key-file=" + Files.writeString(folder.resolve("key"), "5".repeat(64));
+    try (Cluster cluster = Cluster.start("archive", BACKENDS.size(), folder, url, keys)) {
+      ClusterMember first = cluster.members().getFirst();
+      var _ =
+          first
+              .client()
+              .lease()
+              .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(3600).build());
+      Eventually.holds(
+          "the archive has a base",
+          Duration.ofMinutes(2),
+          () ->
+              cluster.members().stream()
+                  .anyMatch(member -> member.process().log().contains("uploaded a base")));
+      write(first, KEYS / 2);
+      ClusterMember former = cluster.leader();
+      former.stop();
+      former.start();
+      write(cluster.leader(), KEYS / 2);
+      cluster.members().forEach(ClusterMember::kill);
+
+      String verified = String.join("\n", tool("archive", "verify", url, keys, "-w", "fields"));
+      long revision = number(verified, "Hash revision");
+      Map.Entry<Long, Long> firstLost = acknowledgedNanos.higherEntry(revision);
+      long lostMillis =
+          firstLost == null
+              ? 0
+              : (acknowledgedNanos.lastEntry().getValue() - firstLost.getValue()) / 1_000_000;
+      assertThat(lostMillis)
+          .as("milliseconds of acknowledged writes that are lost")
+          .isLessThanOrEqualTo(LOSS_MILLIS_MAX);
+
+      // The original members start without their archive, to show their hash at that revision.
+      Path saved = Files.move(folder.resolve("archive"), folder.resolve("saved"));
+      cluster.start();
+      cluster.awaitAgreement();
+      assertThat(hash(first, revision)).isEqualTo(number(verified, "Hash"));
+      cluster.members().forEach(ClusterMember::kill);
+      Files.move(saved, folder.resolve("archive"));
+
+      for (int i = 0; i < BACKENDS.size(); i++) {
+        restore(cluster, cluster.members().get(i), BACKENDS.get(i), url, keys);
+      }
+      cluster.start();
+      for (ClusterMember member : cluster.members()) {
+        assertThat(member.status().getHeader().getRevision()).isEqualTo(revision);
+        assertThat(hash(member, revision)).as("at %s", member).isEqualTo(number(verified, "Hash"));
+        assertThat(
+                member
+                    .client()
+                    .lease()
+                    .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
+                    .getLeasesList())
+            .extracting(LeaseStatus::getID)
+            .containsExactly(7L);
+      }
+    }
+  }
+
+  private void write(ClusterMember through, int keys) throws Exception {
+    Deque<Future<PutResponse>> pending = new ArrayDeque<>();
+    int first = acknowledgedNanos.size();
+    for (int i = 0; i < keys || !pending.isEmpty(); i++) {
+      if (i < keys) {
+        pending.add(
+            through
+                .client()
+                .kvFuture()
+                .put(
+                    PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("key-" + (first + i)))
+                        .setValue(ByteString.copyFromUtf8("v".repeat(256)))
+                        .setLease(i % 100 == 0 ? 7 : 0)
+                        .build()));
+      }
+      if (i >= keys || pending.size() == IN_FLIGHT) {
+        acknowledgedNanos.put(pending.remove().get().getHeader().getRevision(), System.nanoTime());
+      }
+    }
+  }
+
+  private static long hash(ClusterMember member, long revision) {
+    return Integer.toUnsignedLong(
+        member
+            .client()
+            .maintenance()
+            .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
+            .getHash());
+  }
+
+  private static long number(String fields, String name) {
+    Matcher field = Pattern.compile("\"" + name + "\" : (\\d+)").matcher(fields);
+    assertThat(field.find()).as(fields).isTrue();
+    return Long.parseLong(field.group(1));
+  }
+
+  private static void restore(
+      Cluster cluster, ClusterMember member, String backend, String url, String keys)
+      throws Exception {
+    member.wipe();
+    member.flags("--backend", backend);
+    var _ =
+        tool(
+            "archive",
+            "restore",
+            url,
+            keys,
+            "--bump-revision=0",
+            "--name=" + member.name(),
+            "--data-dir=" + member.dataDir(),
+            "--backend=" + backend,
+            "--initial-advertise-peer-urls=" + member.peerUrl(),
+            cluster.members().stream()
+                .map(each -> each.name() + "=" + each.peerUrl())
+                .collect(Collectors.joining(",", "--initial-cluster=", "")));
+  }
+
+  private static List<String> tool(String... arguments) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(ServerProcess.launcher().resolveSibling("cairnutl").toString());
+    command.addAll(List.of(arguments));
+    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
+    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
+    return ended.lines();
+  }
+}
