@@ -39,7 +39,7 @@ final class RandomCommands {
   }
 
   Command<?> next() {
-    return switch (random.nextInt(13)) {
+    return switch (random.nextInt(14)) {
       case 0 -> new Put(put());
       case 1 -> new DeleteRange(delete());
       case 2 -> new Txn(txn(0));
@@ -47,7 +47,8 @@ final class RandomCommands {
       case 4 -> new LeaseGrant(number(), number());
       case 5 -> new LeaseRevoke(number(), number(), number());
       case 6 ->
-          new LeaseCheckpoint(list(5, () -> new LeaseCheckpoint.Remaining(number(), number())));
+          new LeaseCheckpoint(list(5, () -> new LeaseCheckpoint.Remaining(number() | 1, number())));
+      case 13 -> new Command.ArchiveTimeline(number());
       case 7 ->
           new AlarmCommand(
               pick(Alarm.Action.values()), new Alarm(number(), pick(Alarm.Kind.values())));

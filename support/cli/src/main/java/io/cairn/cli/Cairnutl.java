@@ -49,7 +49,8 @@ public final class Cairnutl {
     root.mixinStandardHelpOptions(false).addOption(help());
     root.addOption(writeOut());
     root.addOption(timeout());
-    root.addSubcommand("archive", ArchiveCommands.specification(backends, founding, arguments, Cairnutl::help));
+    root.addSubcommand(
+        "archive", ArchiveCommands.specification(backends, founding, arguments, Cairnutl::help));
     if (Cairnutl.class.getResource("/io/cairn/tls/CertificateAuthority.class") != null) {
       root.addSubcommand("cert", CertCommand.specification().addOption(help()));
     }
@@ -162,7 +163,9 @@ public final class Cairnutl {
     if (first.startsWith("-")) {
       return "unknown flag: " + first;
     }
-    return command.equals(NAME) || command.equals(NAME + " snapshot") || command.equals(NAME + " archive")
+    return command.equals(NAME)
+            || command.equals(NAME + " snapshot")
+            || command.equals(NAME + " archive")
         ? "unknown command \"%s\" for \"%s\"".formatted(first, command)
         : "unexpected argument \"%s\" for \"%s\"".formatted(first, command);
   }
