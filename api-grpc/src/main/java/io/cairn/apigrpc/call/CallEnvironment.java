@@ -18,8 +18,8 @@ import io.cairn.spi.tracing.RequestTracer;
 import io.grpc.Status;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,9 +68,15 @@ public final class CallEnvironment {
     store = served;
   }
 
-  /** Fails if {@code caller} may not send a large request, because it has not logged in. */
+  /**
+   * Fails if {@code caller} may not send a large request, because it has not logged in. Services
+   * without a store have no logins.
+   */
   public CompletionStage<?> authorizeLargeRequest(Caller caller) {
-    return Objects.requireNonNull(store).auth().authorizeLargeRequest(caller);
+    StoreService served = store;
+    return served == null
+        ? CompletableFuture.completedFuture(null)
+        : served.auth().authorizeLargeRequest(caller);
   }
 
   /** The size of the largest request message that is accepted. */

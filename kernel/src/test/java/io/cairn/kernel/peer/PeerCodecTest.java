@@ -68,9 +68,9 @@ final class PeerCodecTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("version 2");
     assertThatThrownBy(() -> PeerCodec.decodeRequest(Bytes.of(kind)))
-        .hasMessageContaining("kind 99");
+        .hasMessageContaining("type 99");
     assertThatThrownBy(() -> PeerCodec.decodeAnswer(Bytes.of(kind)))
-        .hasMessageContaining("kind 99");
+        .hasMessageContaining("type 99");
   }
 
   private static void everyPrefixIsRefused(Bytes message, Runnable whole) {
