@@ -221,6 +221,8 @@ final class ArchiverTest {
     member.journalBytes = 2_000;
     member.start();
     failAll();
+    // A grant would change the last archived revision without reaching the archive.
+    member.put("first", "value");
     member.work(200);
     member.store.heal();
 
