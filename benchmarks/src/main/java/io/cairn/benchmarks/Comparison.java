@@ -89,7 +89,7 @@ public final class Comparison {
         });
   }
 
-  /** Lets the JVM compile the generator, so that the first row is measured like the last. */
+  /** Warms up the load generator, so that JIT compilation does not affect the first row. */
   private void warmGenerator() throws IOException, InterruptedException {
     System.err.println("warming the load generator");
     double seconds = settings.warmSeconds() / 4;

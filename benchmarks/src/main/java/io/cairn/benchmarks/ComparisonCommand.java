@@ -117,7 +117,7 @@ final class ComparisonCommand implements Callable<Integer> {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   boolean help;
 
-  /** The report quotes {@code arguments}. */
+  /** Creates the command. The report quotes {@code arguments}. */
   ComparisonCommand(List<String> arguments) {
     this.arguments = arguments;
   }

@@ -30,7 +30,7 @@ record PostgresLog(String url) {
         : Optional.of(new PostgresLog(contender.arguments().get(at + 1)));
   }
 
-  /** The contender with its log in this database. */
+  /** Returns the contender, configured to keep its log in this database. */
   Contender under(Contender cairn) {
     List<String> arguments = new ArrayList<>(cairn.arguments());
     arguments.addAll(List.of("--consensus", "postgres", URL_FLAG, url));

@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Measures a warm server: writes first, and reads after a restart. etcd 3.4 reads more slowly after
- * a burst of writes, so the restart shows it at its best.
+ * a burst of writes, so the restart lets etcd read at its full speed.
  */
 final class ServingTrial implements Trial {
   private static final Set<Kind> WRITES =
@@ -107,8 +107,8 @@ final class ServingTrial implements Trial {
       case COMPACTING -> {
         Workload puts = Workload.of(Operation.PUT, inFlight, keys);
         LoadResult alone = server.load(puts, SETTLE_SECONDS, settings.seconds());
-        // Do not let the load settle, because the first compaction is the largest and must be
-        // measured.
+        // Measure without a warm-up, because the first compaction is the largest and must be
+        // included.
         LoadResult beside = server.load(puts.whileCompacting(), 0, settings.seconds());
         if (beside.compactions() == 0) {
           throw new IOException(row.name() + ": no compaction began within the measured time");

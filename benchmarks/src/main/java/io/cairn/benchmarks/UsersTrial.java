@@ -49,7 +49,8 @@ final class UsersTrial implements Trial {
   }
 
   /**
-   * Measures the load with users between two runs without, because a server gets faster over time.
+   * Measures the load with authentication between two runs without it, because a server gets faster
+   * over time.
    */
   private static Sample withUsers(
       Contender contender, ServerProcess server, Row row, Workload load, Settings settings)

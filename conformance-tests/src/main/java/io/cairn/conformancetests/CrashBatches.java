@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Batches that are a function of a seed and their number, so that the process that writes them and
- * the one that checks them need not communicate.
+ * Batches that depend only on a seed and their number, so that the writing process and the checking
+ * process need not communicate.
  */
 final class CrashBatches {
   private static final Table META = new Table("meta", KeyOrder.ANY);

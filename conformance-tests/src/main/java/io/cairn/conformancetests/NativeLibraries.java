@@ -4,15 +4,15 @@ package io.cairn.conformancetests;
 import java.nio.file.Path;
 
 /**
- * One directory for native libraries in a JVM. A library stays loaded until the JVM ends, so it
- * cannot be in the directory of a single test.
+ * The JVM's single directory for native libraries. A library stays loaded until the JVM exits, so
+ * it cannot be stored in the directory of a single test.
  */
 public final class NativeLibraries {
   private static final Path DIRECTORY = TemporaryFolders.create("cairn-natives");
 
   private NativeLibraries() {}
 
-  /** The directory, which is deleted when the JVM ends. */
+  /** The directory, which is deleted when the JVM exits. */
   public static Path directory() {
     return DIRECTORY;
   }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /**
  * Selects the flaws with which a run checks whether a kit detects them.
  *
- * <p>Every run draws a few, from the same source as {@link Seeds}; {@code -Dcairn.flaws=all} tries
- * every one, and {@code -Dcairn.flaws=A,B} those two.
+ * <p>Every run draws a few flaws, from the same source as {@link Seeds}; {@code -Dcairn.flaws=all}
+ * tries every one, and {@code -Dcairn.flaws=A,B} those two.
  */
 public final class PlantedFlaws {
   private PlantedFlaws() {}

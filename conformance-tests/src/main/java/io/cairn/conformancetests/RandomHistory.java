@@ -21,7 +21,7 @@ final class RandomHistory {
   private final Supplier<StorageEngine> opens;
   private StorageEngine engine;
 
-  /** The state after each batch, starting with the last batch that must survive. */
+  /** The state after each batch, starting with the last batch that is guaranteed to survive. */
   private final List<StoredTables> states = new ArrayList<>();
 
   private final List<Kept> kept = new ArrayList<>();
@@ -93,7 +93,10 @@ final class RandomHistory {
     states.add(next);
   }
 
-  /** Closes without a barrier: a prefix remains, or nothing if the engine is not durable. */
+  /**
+   * Closes the engine without a barrier and reopens it. A prefix of the batches must remain, or
+   * nothing if the engine is not durable.
+   */
   private void reopen() {
     kept.forEach(each -> each.view().close());
     kept.clear();

@@ -17,9 +17,9 @@ import java.util.concurrent.FutureTask;
 /**
  * Finds out whether {@code reclaim} blocks commits and reads from its start to its end (S10).
  *
- * <p>An engine may take the lock of its commits for short steps, and a busy machine may stall any
- * thread. So a round counts as blocked only if one operation waited for nearly the whole reclaim,
- * and an engine fails only if most rounds are blocked.
+ * <p>An engine may hold its commit lock for short steps, and a busy machine may stall any thread.
+ * So a round counts as blocked only if one operation waited for nearly the whole reclaim, and an
+ * engine fails only if most rounds are blocked.
  */
 final class ReclaimProbe {
   private static final int ROUNDS_TO_DECIDE = 3;
@@ -32,7 +32,10 @@ final class ReclaimProbe {
   /** The shortest stall that counts if the thread waited for a JVM lock. */
   private static final Duration WAIT_MIN = Duration.ofMillis(20);
 
-  /** The shortest stall that counts otherwise; a native lock looks like a busy machine. */
+  /**
+   * The shortest stall that counts without a wait for a JVM lock. A wait for a native lock cannot
+   * be distinguished from a busy machine.
+   */
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 
   /** An interval of {@link System#nanoTime}. */

@@ -8,15 +8,15 @@ import java.util.stream.Stream;
 /**
  * The seeds of randomized tests.
  *
- * <p>Every run draws fresh ones, to try new cases; a failed test carries its seed in its name, in
- * the form in which {@code -Dcairn.seed=...} replays it alone. {@code -Dcairn.seeds=n} sets their
- * number (the default is higher with {@code -Dcairn.level=full}). {@code -Dcairn.run=text} derives
- * them from a text, such as a commit and a run number, so that a whole run can be repeated.
+ * <p>Every run draws fresh seeds, to try new cases. The name of a failed test contains the option
+ * {@code -Dcairn.seed=...} that replays only its seed. {@code -Dcairn.seeds=n} sets the number of
+ * seeds (the default is higher with {@code -Dcairn.level=full}). {@code -Dcairn.run=text} derives
+ * the seeds from a string, such as a commit and a run number, so that a whole run can be repeated.
  */
 public final class Seeds {
   private static final int DRAWN = Level.ofThisRun().pick(3, 20);
 
-  /** One base for the whole run, so that every test of it sees the same seeds. */
+  /** The base is shared by the whole run, so that all tests see the same seeds. */
   private static final long BASE = base();
 
   private Seeds() {}

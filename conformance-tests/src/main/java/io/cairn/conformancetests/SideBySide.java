@@ -55,7 +55,7 @@ final class SideBySide {
     }
   }
 
-  /** Views of the same state, one of each engine. */
+  /** One view per engine, all of the same state. */
   private record Kept(List<StorageView> views, StoredTables state) {}
 
   private final SplittableRandom random;
@@ -64,7 +64,7 @@ final class SideBySide {
   private final List<Subject> subjects = new ArrayList<>();
   private final List<Kept> kept = new ArrayList<>();
 
-  /** All batches, and the state after each; {@code states} begins with the empty one. */
+  /** All batches, and the state after each batch; {@code states} begins with the empty state. */
   private final List<List<Mutation>> batches = new ArrayList<>();
 
   private final List<StoredTables> states = new ArrayList<>();

@@ -416,7 +416,8 @@ public abstract class StorageConformance extends StorageContentRules {
       try {
         engine.commit(batch);
       } catch (StorageException.Refused e) {
-        committed = false; // legal for an engine that reads the batch before it begins
+        // This failure is legal for an engine that reads the batch before it begins the commit.
+        committed = false;
       }
       closer.join();
 

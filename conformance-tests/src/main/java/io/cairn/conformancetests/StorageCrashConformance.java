@@ -72,7 +72,8 @@ public abstract class StorageCrashConformance extends StorageSuite {
   @DisplayName("S9 a directory is open in one engine at a time, across processes")
   class Exclusion {
     /**
-     * POSIX locks belong to a process, which loses them when it closes any descriptor of the file.
+     * POSIX locks belong to a process. The process loses them when it closes any descriptor of the
+     * file.
      */
     @Test
     void anotherProcessIsRefusedAlsoAfterThisOneWas() throws Exception {

@@ -94,9 +94,10 @@ public final class StorageJars {
   }
 
   /**
-   * The name of the backend to test: the requested one, or else the only one.
+   * The name of the backend to test: the requested backend, or else the only backend.
    *
-   * @throws CannotRunException if there is no such backend, or several without a request
+   * @throws CannotRunException if there is no such backend, or if there are several and none was
+   *     requested
    */
   public String choose(Optional<String> asked) throws CannotRunException {
     if (asked.isPresent() && !backends.containsKey(asked.get())) {

@@ -6,9 +6,7 @@ import io.cairn.conformancetests.report.Demand;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/**
- * The rules of the storage contract, with the parts that a test of the contract alone cannot cover.
- */
+/** The rules of the storage contract, with the parts that a black-box test cannot cover. */
 final class StorageRules {
   static final String S1 = "S1";
   static final String S2 = "S2";
@@ -29,7 +27,9 @@ final class StorageRules {
   static final String P4 = "P4";
   static final String P5 = "P5";
 
-  /** This is not a separate rule: a failure of random work may concern any rule. */
+  /**
+   * The ID for random histories. It is not a separate rule: their failures may concern any rule.
+   */
   static final String ALL = "S1-S13";
 
   static final Catalogue CATALOGUE =

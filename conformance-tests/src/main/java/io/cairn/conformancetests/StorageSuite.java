@@ -98,7 +98,7 @@ abstract class StorageSuite {
     try {
       Files.createSymbolicLink(link, target);
     } catch (IOException | UnsupportedOperationException e) {
-      // This fails too, unless the only problem is that links are unsupported.
+      // If the cause is anything other than missing support for links, this call fails too.
       Files.createFile(link);
       assumeThat(e).as("this file system has links").isNull();
     }

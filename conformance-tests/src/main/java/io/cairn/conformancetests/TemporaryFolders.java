@@ -10,7 +10,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Temporary directories, which are deleted with their content when the JVM ends. */
+/** Temporary directories, which are deleted with their content when the JVM exits. */
 public final class TemporaryFolders {
   private TemporaryFolders() {}
 

@@ -3,9 +3,9 @@
  * The suites that test whether a plugin keeps its contract.
  *
  * <p>A plugin's tests extend a suite and implement one method, which creates an instance; they
- * override nothing else. Each rule of a contract is a nested class with the rule's number and
- * words. The suites know the SPI and no plugin. Engines that break one rule each test whether the
- * suites detect that.
+ * override nothing else. Each rule of a contract is a nested class with the rule's number and text.
+ * The suites depend on the SPI, but not on any plugin. The suites themselves are tested with
+ * engines that break one rule each.
  *
  * <h2>Storage</h2>
  *
@@ -16,8 +16,8 @@
  * and compares them. If a backend declines a capability, the suite tests the behaviour that the
  * contract defines for that case, and publishes a test report entry {@code declined}.
  *
- * <p>{@code StorageRules} lists the rules, and the parts of each that a test of the contract alone
- * cannot cover; every report has them too. {@link io.cairn.conformancetests.StorageKit} runs the
+ * <p>{@code StorageRules} lists the rules, and the parts of each that a black-box test cannot
+ * cover; every report lists these parts too. {@link io.cairn.conformancetests.StorageKit} runs the
  * suites on a jar, for authors who write no tests.
  *
  * <h2>Other seams</h2>

@@ -7,8 +7,8 @@ import java.nio.channels.Selector;
 import java.util.Arrays;
 
 /**
- * A connection that keeps the server compacting: it reads the revision, compacts up to it, waits
- * until that is done, and repeats this after a short pause.
+ * A connection that keeps the server compacting: it reads the current revision, compacts up to that
+ * revision, waits for completion, and repeats after a short pause.
  */
 final class Compactor implements HttpConnection.Receiver, AutoCloseable {
   private static final long PAUSE_NANOS = 100_000_000;

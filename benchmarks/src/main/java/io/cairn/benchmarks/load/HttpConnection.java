@@ -28,8 +28,8 @@ final class HttpConnection implements Connection {
     void data(int stream, byte[] bytes, int from, int length);
 
     /**
-     * Reports that the call has completed. It may be reported twice if the server resets the stream
-     * afterwards.
+     * Reports that the call has completed. The completion may be reported twice if the server
+     * resets the stream afterwards.
      */
     void ended(int stream, boolean succeeded);
   }
@@ -86,7 +86,7 @@ final class HttpConnection implements Connection {
     }
   }
 
-  /** Connects, and leaves the preface to the first flush. */
+  /** Connects. The first flush sends the HTTP/2 preface. */
   HttpConnection(InetSocketAddress address, Selector selector, Receiver receiver)
       throws IOException {
     this.receiver = receiver;
@@ -322,7 +322,8 @@ final class HttpConnection implements Connection {
           initialStreamWindow = value;
         }
         default -> {
-          // Frames are never larger than the smallest limit, and no header table is used.
+          // The other settings do not matter: this client's frames fit the smallest size limit, and
+          // it uses no header table.
         }
       }
     }

@@ -35,7 +35,7 @@ public final class LoadGenerator implements AutoCloseable {
   private final @Nullable Compactor compactor;
   private final Latencies latencies = new Latencies();
 
-  /** The latencies of the second that is reported next. */
+  /** The latencies for the next per-second progress line. */
   private Latencies lately = new Latencies();
 
   private long asked;

@@ -24,8 +24,8 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
   private final RequestWriter requests;
   private final Listener listener;
   private final byte[] headers;
-  // A ring buffer of the start time of each call, or OVER, from 'oldest' to 'next'. Calls complete
-  // roughly in the order in which they began.
+  // A ring buffer from 'oldest' to 'next' that holds each call's start time, or OVER once the call
+  // has completed. Calls complete roughly in the order in which they began.
   private long[] begun = new long[1 << 10];
   private int oldest;
   private int next;

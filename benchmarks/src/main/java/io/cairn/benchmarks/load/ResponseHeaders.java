@@ -15,8 +15,8 @@ import java.util.List;
  * Determines from a header block whether the call has succeeded.
  *
  * <p>The peer may not use a dynamic header table, so each block is complete, and nearly all blocks
- * of a connection are one of two: the headers of a response and the trailers of a success. They are
- * recognized by their bytes; a decoder reads the others.
+ * of a connection are either the headers of a response or the trailers of a success. These two
+ * blocks are recognized by their bytes; all others are decoded.
  */
 final class ResponseHeaders {
   private static final int KNOWN_MAX = 16;

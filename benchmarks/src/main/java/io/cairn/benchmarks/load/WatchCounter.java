@@ -2,8 +2,8 @@
 package io.cairn.benchmarks.load;
 
 /**
- * Counts the events in a stream of watch responses that comes in pieces of any size, without
- * copying: it reads tags and lengths and skips the rest.
+ * Counts the events in a stream of watch responses, which arrives in pieces of any size. The
+ * counter copies nothing: it reads tags and lengths and skips the rest.
  */
 final class WatchCounter {
   private static final int GRPC_PREFIX = 5;

@@ -33,9 +33,9 @@ public interface AccessFixture {
   Pair open();
 
   /**
-   * The credentials with which the kit logs in. The kit creates their user with another password,
-   * so that only the authenticator's own source can accept them. By default the kit logs in with a
-   * password that it has stored.
+   * The credentials with which the kit logs in. The kit creates the user with a different password,
+   * so that only the authenticator's own source can accept these credentials. By default the kit
+   * logs in with a password that it has stored.
    */
   default Optional<Credentials> credentials() {
     return Optional.empty();

@@ -118,7 +118,9 @@ final class Cluster {
         .count();
   }
 
-  /** Waits until the state machines of all running members know that a member leads. */
+  /**
+   * Waits until the state machines of all running members know that {@code leader} is the leader.
+   */
   boolean tells(Member leader) {
     return world.runUntil(
         () ->
@@ -146,7 +148,10 @@ final class Cluster {
     return member.consensus().status().configuration();
   }
 
-  /** An isolated member loses a shared log too, and the log has faults while messages are lost. */
+  /**
+   * The environment of a shared log. An isolated member cannot reach the log either, and the log
+   * has faults while the network loses messages.
+   */
   private record Outside(VirtualTime world, VirtualNetwork network) implements SharedSurroundings {
     @Override
     public void after(long delayNanos, Runnable task) {

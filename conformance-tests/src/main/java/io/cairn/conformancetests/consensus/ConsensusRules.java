@@ -24,7 +24,10 @@ final class ConsensusRules {
   static final String C15 = "C15";
   static final String C16 = "C16";
 
-  /** This is not a separate rule: a failure under random faults may concern any rule. */
+  /**
+   * The ID for runs under random faults. It is not a separate rule: their failures may concern any
+   * rule.
+   */
   static final String ALL = "C1-C16";
 
   static final Catalogue CATALOGUE =

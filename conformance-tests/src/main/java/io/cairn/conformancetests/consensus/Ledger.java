@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Records all proposals and applied entries, and the rules that they have broken. */
 final class Ledger {
-  /** An entry as the first member applied it. */
+  /** An entry, as applied by the first member that reached it. */
   private record Entry(long term, String text) {}
 
   /** A violation of a rule, with a description. */
@@ -86,7 +86,7 @@ final class Ledger {
     return acknowledged;
   }
 
-  /** Records that a member's process has exited, so its pending proposals get no response. */
+  /** Records that a member's process has exited. Its pending proposals will get no response. */
   void memberEnded(long member) {
     commands.stream()
         .filter(command -> command.proposer() == member && !command.isAnswered())
@@ -120,7 +120,7 @@ final class Ledger {
         .toList();
   }
 
-  /** Commands that were applied although they had been dropped for good. */
+  /** Commands that were applied although they had been reported as permanently dropped. */
   List<Command> appliedThoughDropped() {
     Set<String> texts = new HashSet<>(texts());
     return commands.stream()

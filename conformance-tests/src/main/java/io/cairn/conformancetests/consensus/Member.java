@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A member through all its restarts. */
+/** A member of the cluster, across all its restarts. */
 final class Member {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
   private static final int LOOKS_MAX = 20_000;
@@ -191,7 +191,10 @@ final class Member {
     start();
   }
 
-  /** Stops the member gracefully. That needs another thread, because the lanes run on this one. */
+  /**
+   * Stops the member gracefully. The stop needs another thread, because the lanes run on the
+   * calling thread.
+   */
   RecordingMachine stop() throws InterruptedException {
     Running last = require();
     Thread stopping = Thread.ofVirtual().start(last.consensus::stop);

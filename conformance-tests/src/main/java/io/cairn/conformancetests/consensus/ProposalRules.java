@@ -443,7 +443,7 @@ abstract class ProposalRules {
     return cluster.running().stream().filter(each -> each != member).findFirst().orElseThrow();
   }
 
-  /** Whether a member knows a leader other than {@code former}. */
+  /** Whether a member knows of a leader other than {@code former}. */
   static boolean isFollowed(Member member, Member former) {
     long leader = member.consensus().status().leadership().leader();
     return leader != 0 && leader != former.id();

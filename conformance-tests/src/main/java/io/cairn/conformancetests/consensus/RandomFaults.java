@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * log.
  */
 final class RandomFaults {
-  /** A read, and the index that it must reach at least. */
+  /** A read, and the lowest index that it may return. */
   private record Read(Member member, long atLeast, CompletableFuture<Long> answer) {}
 
   private final Cluster cluster;

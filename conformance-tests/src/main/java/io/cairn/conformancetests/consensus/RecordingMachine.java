@@ -78,12 +78,15 @@ final class RecordingMachine implements StateMachine {
     return installs;
   }
 
-  /** Runs an action within the call that applies an entry, after the entry. */
+  /** Runs an action after each entry has been applied, within the same call. */
   void whenApplied(Consumer<CommittedEntry> action) {
     whenApplied = action;
   }
 
-  /** A stored snapshot cannot resume, so each transfer begins without the parts of the last one. */
+  /**
+   * Expects each snapshot transfer to start again without the parts of the previous attempt,
+   * because a stored snapshot cannot be resumed.
+   */
   void allowRestartedTransfers() {
     resumesTransfers = false;
   }
@@ -93,12 +96,15 @@ final class RecordingMachine implements StateMachine {
     acceptsChanges = false;
   }
 
-  /** From now on every call must come from a lane (C9); before, {@code start} may apply entries. */
+  /**
+   * Requires every later call to come from a lane (C9). Until then, {@code start} may apply
+   * entries.
+   */
   void started() {
     started = true;
   }
 
-  /** From now on no call is allowed (C12). */
+  /** Forbids all later calls (C12). */
   void stopped() {
     stopped = true;
   }

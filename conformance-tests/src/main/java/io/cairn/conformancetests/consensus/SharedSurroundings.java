@@ -14,6 +14,6 @@ public interface SharedSurroundings {
   /** Whether a member can reach the service. */
   boolean reaches(long member);
 
-  /** Whether the service should have random faults of its own at this time. */
+  /** Whether the service should currently inject random faults. */
   boolean hasFaults();
 }

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The encoding of snapshots: {@code number|text|...} for each text, {@code number|point|...} at the
- * end.
+ * The encoding of snapshots: {@code number|text|...} for each payload, {@code number|point|...} at
+ * the end.
  */
 final class StatePart {
   private StatePart() {}

@@ -6,7 +6,7 @@ import io.cairn.spi.store.Bytes;
 
 /** A cursor that delegates all methods which it does not override. */
 public interface ForwardingCursor extends Cursor {
-  /** The cursor to delegate to, always the same. */
+  /** The cursor to delegate to; it never changes. */
   Cursor delegate();
 
   @Override

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** An engine that delegates all methods which it does not override. */
 public interface ForwardingEngine extends StorageEngine {
-  /** The engine to delegate to, always the same. */
+  /** The engine to delegate to; it never changes. */
   StorageEngine delegate();
 
   @Override

@@ -9,7 +9,10 @@ import java.util.List;
 
 /** A view that delegates all methods which it does not override. */
 public interface ForwardingView extends StorageView {
-  /** The view to delegate to. If it changes the view is not stable, which a test may want. */
+  /**
+   * The view to delegate to. A test may return different views in order to simulate an unstable
+   * view.
+   */
   StorageView delegate();
 
   @Override

@@ -90,7 +90,10 @@ public abstract class LoginConformance {
     assertRefused(subject, subject.name(), "p".repeat(60_000), "a long password");
   }
 
-  /** The message must not quote a variant of the fixture's password: reports are published. */
+  /**
+   * Asserts that a login is refused. The failure message must not quote a variant of the fixture's
+   * password, because reports are published.
+   */
   private static void assertRefused(
       LoginFixture.Subject subject, String name, String password, String what) throws IOException {
     assertThat(subject.check().check(name, password)).as("the account for %s", what).isEmpty();

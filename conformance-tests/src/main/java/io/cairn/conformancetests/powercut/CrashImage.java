@@ -47,7 +47,7 @@ final class CrashImage {
   /** Writes the image into {@code folder}, which is empty. */
   void write(Recording recording, Path folder) throws IOException {
     Map<String, Recording.RecordedFile> names = names(recording.namings());
-    // A file with two names, left by a rename that was partly lost, has one content.
+    // A partly lost rename can leave a file with two names. Both names must show the same content.
     Map<Recording.RecordedFile, byte[]> contents = new LinkedHashMap<>();
     for (Map.Entry<String, Recording.RecordedFile> entry : names.entrySet()) {
       Recording.RecordedFile file = entry.getValue();
@@ -64,7 +64,8 @@ final class CrashImage {
   }
 
   /**
-   * Directory changes keep their order: the durable ones survive, and so does a prefix of the rest.
+   * Returns the surviving file names. Directory changes keep their order: the durable changes
+   * survive, and so does a prefix of the rest.
    */
   private Map<String, Recording.RecordedFile> names(List<Recording.Naming> namings) {
     List<Recording.Naming> begun =

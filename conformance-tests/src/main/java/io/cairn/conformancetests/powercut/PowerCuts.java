@@ -21,10 +21,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records one run of an engine and opens images of power failures during it.
+ * Records one run of an engine and opens the disk images that power failures during that run could
+ * leave.
  *
- * <p>Needs {@code strace} and the right to trace, and a backend that {@link
- * java.util.ServiceLoader} finds.
+ * <p>Needs {@code strace} and the right to trace, and a backend that
+ * {@link java.util.ServiceLoader} finds.
  */
 public final class PowerCuts {
   private static final long RECORDING_SECONDS_MAX = 300;
@@ -58,7 +59,7 @@ public final class PowerCuts {
       Map<String, Long> recorded,
       List<String> failures,
       List<String> refusedZeros) {
-    /** A result without any failure caused by zeros. */
+    /** Creates a report without any failures caused by zeros. */
     public Report(
         int images,
         int moments,

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The changes of a recorded process to the files of one directory, and the moment from which each
  * is durable.
  *
- * <p>Moments are line numbers of the record. A change is durable from the end of the first sync
- * that began after the change had ended.
+ * <p>Moments are line numbers in the strace output. A change is durable from the end of the first
+ * sync that began after the change had ended.
  */
 final class Recording {
   /** The prefix of the mark that precedes a commit. */
@@ -220,7 +220,7 @@ final class Recording {
     RecordedFile file = names.get(name);
     if (file == null) {
       if (!call.says("O_CREAT") && !call.name().equals("creat")) {
-        return; // Otherwise a special file that existed before would have been missed.
+        return; // An existing file that the recording has missed can only be a special file.
       }
       file = new RecordedFile();
       names.put(name, file);

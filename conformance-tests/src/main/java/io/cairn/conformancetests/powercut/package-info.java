@@ -4,7 +4,7 @@
  *
  * <p>A process opens an engine, commits and makes barriers while {@code strace} records its system
  * calls. From the recording, the kit builds images of what the disk may hold after a power failure.
- * Each is opened, and must hold the content after some prefix of the commits that includes
+ * Each image is opened, and must hold the content after some prefix of the commits that includes
  * everything before the last barrier (S4).
  *
  * <p>An image may have lost:
@@ -17,9 +17,9 @@
  *       journaling file systems keep their order.
  * </ul>
  *
- * <p>Files that are mapped for writing are shared memory between processes, and are missing in
- * images or full of garbage. Linux only. This package knows no plugin and nothing about the
- * internals of engines. Start reading at {@link io.cairn.conformancetests.powercut.PowerCuts}.
+ * <p>Files that are mapped for writing are shared memory between processes, and images omit them or
+ * fill them with garbage. This package works only on Linux. It depends neither on a plugin nor on
+ * the internals of engines. Start reading at {@link io.cairn.conformancetests.powercut.PowerCuts}.
  */
 @NullMarked
 package io.cairn.conformancetests.powercut;

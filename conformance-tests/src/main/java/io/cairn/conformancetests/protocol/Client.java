@@ -213,7 +213,7 @@ public final class Client implements AutoCloseable {
     }
   }
 
-  /** Ends streams and leases, and deletes the keys of the test. */
+  /** Closes the streams, revokes the leases and deletes the keys of the test. */
   @Override
   public void close() {
     while (!toClose.isEmpty()) {

@@ -15,7 +15,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Gives each test a {@link Client}, skips the tests that must not run on this cluster, and explains
- * those that fail.
+ * the failures of tests.
  */
 final class ClientExtension
     implements ParameterResolver, ExecutionCondition, TestExecutionExceptionHandler {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The differences of older versions of etcd from the rules, which are those of etcd 3.7. */
+/** The ways in which older versions of etcd differ from the rules, which describe etcd 3.7. */
 final class Differences {
   private enum Kind {
     /** The rule fails. */
@@ -22,7 +22,7 @@ final class Differences {
    * One difference.
    *
    * @param rule the rule
-   * @param below the first version that keeps it, as in {@code 3.7}
+   * @param below the first version that satisfies the rule, as in {@code 3.7}
    * @param why what older versions do instead
    */
   private record Row(String rule, String below, Kind kind, String why) {

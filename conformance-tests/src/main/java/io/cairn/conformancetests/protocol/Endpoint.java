@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection to one member of the cluster under test. Threads: any. */
 final class Endpoint implements AutoCloseable {
-  /** The deadline of a request: much longer than any takes, even on a loaded machine. */
+  /** The deadline of a request: much longer than any request takes, even on a loaded machine. */
   private static final long CALL_SECONDS_MAX = 30;
 
   /** HTTP/2's smallest flow control window: what a server may send before the client reads. */
@@ -92,7 +92,7 @@ final class Endpoint implements AutoCloseable {
         connector, connector.get().flowControlWindow(WINDOW_BYTES_MIN).build(), token);
   }
 
-  /** This connection with another token, or with none. */
+  /** Returns this connection with another token, or without a token. */
   Endpoint withToken(Supplier<@Nullable String> other) {
     return new Endpoint(connector, connection, other);
   }

@@ -76,7 +76,7 @@ final class HistoryRules {
               .setLimit(chance(30) ? random.nextInt(5) : 0)
               .setCountOnly(chance(10))
               .setKeysOnly(chance(10))
-              .setSerializable(client.members() == 1 && chance(30)); // another member may lag
+              .setSerializable(client.members() == 1 && chance(30)); // Another member may lag.
       if (chance(20)) {
         range.setSortOrder(RangeRequest.SortOrder.DESCEND);
       }
@@ -101,8 +101,8 @@ final class HistoryRules {
       branch(depth, store).forEach(txn::addSuccess);
       branch(depth, store).forEach(txn::addFailure);
       if (txn.getSuccessCount() + txn.getFailureCount() == 0) {
-        // Like a serializable read, a transaction without operations may be stale at another
-        // member.
+        // Like a serializable read, a transaction without operations may return stale data from
+        // another member.
         txn.addSuccess(op(Requests.range(key()))).addFailure(op(Requests.range(key())));
       }
       return txn;

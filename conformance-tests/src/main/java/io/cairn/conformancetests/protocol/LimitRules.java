@@ -33,7 +33,8 @@ final class LimitRules {
   private static final int ID_BYTES_MAX = 10;
 
   /**
-   * Request IDs begin with the low 16 bits of the member ID, so one member in 256 has shorter ones.
+   * Request IDs begin with the low 16 bits of the member ID, so one member in 256 has shorter
+   * request IDs.
    */
   static int idBytesMin(long memberId) {
     return Math.min(ID_BYTES_MAX - 1, CodedOutputStream.computeUInt64SizeNoTag(memberId << 48));

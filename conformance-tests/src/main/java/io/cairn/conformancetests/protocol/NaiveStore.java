@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /**
  * The simplest possible model of a store: a sorted map per revision, for one part of the key space.
- * Slow, but easy to verify.
+ * The model is slow, but easy to verify.
  */
 final class NaiveStore {
   /** One response, without its header. */

@@ -110,7 +110,10 @@ final class RangeStreamRules {
         .isEqualTo(client.range(request).getKvsList());
   }
 
-  /** Uses few keys, because etcd sorts each message separately, and the first one has up to ten. */
+  /**
+   * Uses few keys, because etcd sorts each message separately, and the first message has at most
+   * ten keys.
+   */
   @Test
   @TestsRule("STREAM-7")
   @RuleText(

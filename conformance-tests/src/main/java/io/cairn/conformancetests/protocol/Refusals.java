@@ -7,7 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.Callable;
 
-/** Asserts that requests are refused with etcd's codes and texts, which clients compare. */
+/** Asserts that requests are refused with etcd's codes and messages, which clients compare. */
 final class Refusals {
   static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
   static final String DUPLICATE_KEY = "etcdserver: duplicate key given in txn request";
@@ -19,7 +19,7 @@ final class Refusals {
 
   private Refusals() {}
 
-  /** Fails unless {@code call} is refused with exactly this code and text. */
+  /** Fails unless {@code call} is refused with exactly this code and message. */
   static void assertRefused(Status.Code code, String text, Callable<?> call) throws Exception {
     Status status = refusal(call);
     assertThat(status.getCode() + " " + status.getDescription()).isEqualTo(code + " " + text);

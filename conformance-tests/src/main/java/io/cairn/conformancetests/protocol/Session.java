@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token of the run's login at one member. It is renewed before a server lets it expire, and
- * after the kit has changed users or roles, which invalidates signed tokens. Threads: any.
+ * The token of the run's login at one member. The token is renewed before it expires. It is also
+ * renewed after the kit has changed users or roles, because such a change invalidates signed
+ * tokens. Threads: any.
  */
 final class Session implements Supplier<@Nullable String> {
   private static final Duration AGE_MAX = Duration.ofSeconds(30);

@@ -49,7 +49,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     return stream;
   }
 
-  /** Starts a call whose only request {@code call} sends. */
+  /** Starts a call with a single request, which {@code call} sends. */
   static <Q, R> StreamCall<Q, R> observe(Duration patience, Consumer<StreamObserver<R>> call) {
     StreamCall<Q, R> stream = new StreamCall<>(1, patience);
     call.accept(stream.observer);
@@ -88,9 +88,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     };
   }
 
-  /**
-   * The status with which the stream ends; fails if a message arrives instead, or nothing in time.
-   */
+  /** The status with which the stream ends; fails if a message arrives instead, or on a timeout. */
   public Status end() {
     Step<R> step = step(patience);
     return switch (step) {

@@ -17,7 +17,10 @@ final class Waiting {
   /** Longer than any test, so that only a revocation ends the lease. */
   static final long TTL_SECONDS = 600;
 
-  /** A server that does not make a call wait responds within this time, unless it is busy. */
+  /**
+   * Unless the server is busy, a call that does not have to wait gets its response within this
+   * time.
+   */
   private static final long QUIET_MILLIS = 200;
 
   private Waiting() {}

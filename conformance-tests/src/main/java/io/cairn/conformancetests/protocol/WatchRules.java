@@ -216,7 +216,8 @@ final class WatchRules {
       watchers.send(request);
     }
     long promised = eventsAfterNotices(watchers, puts, 0);
-    // All notifications so far may have followed the events, but this event certainly follows one.
+    // So far, every notification may have come after the events. The next event is certain to come
+    // after a notification.
     promised = Math.max(promised, watchers.progress().getHeader().getRevision());
     var _ = client.put(client.key("last"), "1");
     var _ = eventsAfterNotices(watchers, 1, promised);
@@ -275,7 +276,8 @@ final class WatchRules {
         assertThat(response.getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
       }
     }
-    // All notifications so far may have preceded the events, but this one certainly follows them.
+    // So far, every notification may have come before the events. The next notification is certain
+    // to come after them.
     assertThat(watchers.progress().getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
   }
 

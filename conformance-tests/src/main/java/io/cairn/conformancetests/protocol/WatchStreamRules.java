@@ -163,8 +163,8 @@ final class WatchStreamRules {
     for (int i = 0; i < count; i++) {
       var _ = watchers.begin(Requests.watchOf(client.prefix()).setFragment(true).setPrevKv(true));
     }
-    // Three such values fit into a request, but not into a response together with their previous
-    // values.
+    // Three such values fit into a request. Together with their previous values, they do not fit
+    // into a response.
     ByteString large = ByteString.copyFrom(new byte[480_000]);
     for (int i = 0; i < rounds; i++) {
       TxnRequest.Builder revision =

@@ -79,7 +79,7 @@ public final class Watchers implements AutoCloseable {
     return stream.next();
   }
 
-  /** The expected number of events, of any watchers, and no progress notifications. */
+  /** Reads exactly {@code count} events, from any watchers. Progress notifications are skipped. */
   public List<Event> events(int count) {
     List<Event> events = new ArrayList<>();
     while (events.size() < count) {
@@ -91,7 +91,7 @@ public final class Watchers implements AutoCloseable {
     return events;
   }
 
-  /** Requests the progress of the stream until there is a notification. */
+  /** Requests the progress of the stream repeatedly, until a notification arrives. */
   public WatchResponse progress() {
     WatchRequest request =
         WatchRequest.newBuilder()

@@ -6,8 +6,8 @@ public enum Demand {
   /** A subject that breaks it does not conform. */
   MUST,
   /**
-   * May be broken only for a good reason; the report names it, and the verdict does not depend on
-   * it.
+   * A subject may break the rule only for a good reason. The report names the broken rule, but the
+   * verdict does not depend on it.
    */
   SHOULD,
   /** The feature is optional; if it is offered, the rule applies. */

@@ -72,7 +72,8 @@ public final class Examination {
   }
 
   /**
-   * Declares a known difference of the subject from a rule, which then does not affect the verdict.
+   * Declares a known difference of the subject from a rule. A failure of that rule then does not
+   * affect the verdict.
    *
    * @throws IllegalArgumentException if the catalogue does not have the rule
    */

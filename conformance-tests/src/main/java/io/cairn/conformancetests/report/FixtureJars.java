@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Loads a fixture, the author's class that creates the subject of a kit. It sees the kit and the
- * kit's libraries.
+ * Loads a fixture, which is the plugin author's class that creates the subject of a kit. The
+ * fixture can see the kit and the kit's libraries.
  */
 public final class FixtureJars {
   private static final String JAR = "--jar";

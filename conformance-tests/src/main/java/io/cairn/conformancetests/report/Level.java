@@ -15,7 +15,7 @@ public enum Level {
   /** Takes at most five minutes, and suits a release. */
   FULL;
 
-  /** The system property that sets it, {@code cairn.level}. */
+  /** The system property that sets the level, {@code cairn.level}. */
   public static final String PROPERTY = "cairn.level";
 
   /** The level of this process; smoke by default. */

@@ -6,8 +6,8 @@ public enum Outcome {
   /** Every test of the rule passed. */
   PASSED("passed"),
   /**
-   * The subject declares that it lacks the capability, and all tests of the contract for that case
-   * passed.
+   * The subject declares that it lacks the capability, and it behaves as the contract requires in
+   * that case.
    */
   DECLINED("refused by declaration"),
   /** Tests failed, as declared by {@link Examination#explain}. */

@@ -7,9 +7,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.TestReporter;
 import org.opentest4j.TestAbortedException;
 
-/** A statement of a test that qualifies the result of its rules. The report shows it as a note. */
+/**
+ * A statement by a test that qualifies the result of the test's rules. The report shows it as a
+ * note.
+ */
 public enum Remark {
-  /** The subject lacks a capability, and the test examined the contract for that case. */
+  /**
+   * The subject lacks a capability, so the test checked the behavior that the contract requires in
+   * that case.
+   */
   DECLINED("declined"),
   /** The test does not apply to a subject with these capabilities. It does not count as passed. */
   NOT_APPLICABLE("not applicable"),

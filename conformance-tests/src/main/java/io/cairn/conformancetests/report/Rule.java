@@ -18,7 +18,7 @@ public record Rule(String id, Demand demand, String sentence, String untested, S
     }
   }
 
-  /** A rule without a typical mistake. */
+  /** A rule without a typical cause of violations. */
   public Rule(String id, Demand demand, String sentence, String untested) {
     this(id, demand, sentence, untested, "");
   }
@@ -43,7 +43,7 @@ public record Rule(String id, Demand demand, String sentence, String untested, S
     return new Rule(id, demand, sentence, part, mistake);
   }
 
-  /** This rule with its most likely mistake. */
+  /** Returns this rule with the most likely cause of a violation. */
   public Rule withMistake(String likely) {
     return new Rule(id, demand, sentence, untested, likely);
   }

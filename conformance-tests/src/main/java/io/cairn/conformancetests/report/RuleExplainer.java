@@ -11,8 +11,8 @@ import org.opentest4j.AssertionFailedError;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Begins the message of a failed test with the broken rule and the most likely mistake, even where
- * no report is written, as in an IDE or a build. The measured and expected values follow.
+ * Begins the message of a failed test with the broken rule and the most likely cause, even where no
+ * report is written, as in an IDE or a build. The measured and expected values follow.
  */
 public final class RuleExplainer implements TestExecutionExceptionHandler {
   private final Catalogue catalogue;

@@ -57,7 +57,8 @@ public record SubjectJars(List<Path> paths) {
   }
 
   /**
-   * A class loader that shows the JDK, the SPI and these paths, as the server does for a plugin.
+   * A class loader that exposes the JDK, the SPI and these paths, as the server's plugin loader
+   * does.
    */
   public ClassLoader pluginLoader() throws CannotRunException {
     return new PluginClasses(urls());

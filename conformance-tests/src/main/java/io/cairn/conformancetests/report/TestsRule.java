@@ -10,8 +10,9 @@ import java.lang.annotation.Target;
 /**
  * Names the rules of the {@link Catalogue} that a test examines.
  *
- * <p>On a class it holds for every test in it, also in nested classes; on a method it replaces what
- * the class says. Whether a rule is a MUST, a SHOULD or a MAY is defined in the catalogue.
+ * <p>On a class, the annotation applies to every test, including those of nested classes. On a
+ * method, it overrides the annotation of the class. Whether a rule is a MUST, a SHOULD or a MAY is
+ * defined in the catalogue.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

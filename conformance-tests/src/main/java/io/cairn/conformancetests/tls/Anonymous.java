@@ -9,7 +9,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** A client that has no certificate and accepts any, so that the listener alone decides. */
+/**
+ * A client that has no certificate and accepts any server certificate, so that the listener alone
+ * decides.
+ */
 final class Anonymous extends X509ExtendedTrustManager {
   private Anonymous() {}
 

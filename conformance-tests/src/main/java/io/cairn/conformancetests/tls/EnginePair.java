@@ -93,7 +93,7 @@ public final class EnginePair {
     return new String(come.array(), 0, come.position(), US_ASCII);
   }
 
-  /** The number of delegated tasks that the listener's engine has had. */
+  /** The number of delegated tasks that the listener's engine has produced. */
   public int delegatedTasksOfListener() {
     return listener.delegatedTasks;
   }

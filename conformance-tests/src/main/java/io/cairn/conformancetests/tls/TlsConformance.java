@@ -36,7 +36,7 @@ public abstract class TlsConformance {
   /** Called by the suites of providers. */
   protected TlsConformance() {}
 
-  /** Provides the providers to test. */
+  /** Creates the providers to test. */
   protected abstract TlsFixture fixture();
 
   private static SSLEngine dial(TlsProvider provider, String host) throws IOException {

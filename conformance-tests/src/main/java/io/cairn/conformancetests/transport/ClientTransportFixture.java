@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** A transport for another protocol than etcd's gRPC API, with a client that speaks it. */
+/** A transport for a protocol other than etcd's gRPC API, with a client that speaks it. */
 public interface ClientTransportFixture extends TransportFixture {
   /**
    * One connection. Keys and values consist of ASCII letters and digits. A call blocks until its

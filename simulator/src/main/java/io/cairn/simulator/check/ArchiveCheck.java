@@ -22,7 +22,10 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Restores revisions from an archive, and compares each with the model at that revision. */
+/**
+ * Restores revisions from an archive, and compares each restored store with the model at that
+ * revision.
+ */
 @OnLane("owner")
 public final class ArchiveCheck {
   /**

@@ -28,8 +28,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A possible state of a few keys at some moment, derived from histories alone: revisions are known
- * only for answered operations. Immutable; states that differ only in the revision share cells.
+ * A possible state of a few keys at some moment, derived from the history alone. Revisions are
+ * known only for operations that got a response. Instances are immutable; states that differ only
+ * in the revision share cells.
  */
 final class KeyState {
   static final KeyState EMPTY = new KeyState(new TreeMap<>(), 0, 0);
@@ -266,7 +267,7 @@ final class KeyState {
       }
       Cell old = cell == null ? working.remove(key) : working.put(key, cell);
       if (old != null) {
-        // Later responses have seen this key unchanged.
+        // The change is impossible if a response shows the old value at a later revision.
         long now = knownRevision == 0 ? before.revision : knownRevision;
         long seen =
             old.modRevision() == UNKNOWN
@@ -276,7 +277,8 @@ final class KeyState {
         if (cell == null) {
           possible &= searchPruning.lastAlive(key, old.createRevision()) <= now;
         } else {
-          // A response may have seen this value, if its revision is unknown.
+          // The new version must not exceed the version in the next response that shows the key.
+          // The two may be equal only if the revision of this change is unknown.
           long later = searchPruning.versionAfter(key, old.createRevision(), now);
           possible &= knownRevision == 0 ? later >= cell.version() : later > cell.version();
         }

@@ -13,10 +13,11 @@ import java.util.TreeMap;
 /**
  * Checks that leases last as long as promised, and not much longer.
  *
- * <p>An answered grant or keep-alive promises the TTL from the time of the request, because no
- * member can have begun to count earlier. Only the passing of time makes a leader expire a lease.
- * So an expiry in the log, recognized by the term of its decision, must not precede the end of the
- * last promise. Times are true times, with a tolerance for the rate of clocks.
+ * <p>An acknowledged grant or keep-alive promises the TTL from the time of the request, because no
+ * member can have begun to count earlier. A leader expires a lease only because time has passed. An
+ * expiry in the log must therefore not precede the end of the last promise. An expiry is recognized
+ * by the term in which it was decided. Times are true times, with a tolerance for the rate of
+ * clocks.
  */
 @OnLane("owner")
 public final class LeaseCheck {
@@ -75,8 +76,8 @@ public final class LeaseCheck {
       if (!about) {
         continue;
       }
-      // A response that arrived after the lease expired was sent before the expiry, but no client
-      // can have relied on it.
+      // A response that arrived after the lease had expired was sent before the expiry, but no
+      // client can have relied on that response.
       long until =
           promise.calledNanos() + (long) (promise.ttlSeconds() * NANOS_PER_SECOND / clockRateMax);
       if (promise.returnedNanos() < expiry.appliedNanos() && expiry.appliedNanos() < until) {

@@ -142,8 +142,8 @@ final class OrderSearch {
   }
 
   /**
-   * Returns the operations of {@code unknown} that affect the next ones, directly or indirectly.
-   * The others can take effect later.
+   * Returns the operations of {@code unknown} that affect the operations of {@code next}, directly
+   * or indirectly. The others can take effect later.
    */
   private static List<Node> relevant(List<Node> next, List<Node> unknown) {
     List<Node> mattering = new ArrayList<>(next);
@@ -245,7 +245,7 @@ final class OrderSearch {
     /** The revision from the response, or derived from other responses; 0 if unknown. */
     final long revision;
 
-    /** The exclusive lower bound of the operation's revision, if it changes anything. */
+    /** The exclusive lower bound of the operation's revision, if the operation changes anything. */
     final long knownBefore;
 
     final boolean changes;

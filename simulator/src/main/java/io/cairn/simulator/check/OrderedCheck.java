@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Real-time order is checked next. If one operation returns before another is called, the second
  * has a later entry and no lower revision. A linearizable read shows a revision between the highest
- * that any client had seen at its call and the highest that existed at its return.
+ * revision that any client had seen when the read was called and the highest revision that existed
+ * when it returned.
  */
 @OnLane("owner")
 public final class OrderedCheck {
@@ -56,7 +57,10 @@ public final class OrderedCheck {
   private final Map<Long, Object> answers = new HashMap<>();
   private final Map<Long, Long> indexes = new HashMap<>();
 
-  /** The revision and the compact revision over time, as of the first member to reach them. */
+  /**
+   * The revision and the compact revision over time. Each value counts from when the first member
+   * reached it.
+   */
   private final Timeline revisions = new Timeline();
 
   private final Timeline floors = new Timeline();

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Checks the decisions of Raft cores around a change of leader: D1 to D5 of docs/simulator.md.
  *
  * <p>A wrong vote or an unconfirmed read does harm only if several other things go wrong at the
- * same time. These checks fail at the wrong decision itself. They see only the effects of each
- * step, and a step may have several inputs, so a decision may rest on the state before or after the
- * step.
+ * same time. These checks fail at the wrong decision itself. The checks see only the effects of
+ * each step. A step may have several inputs, so a decision may be based on the state before or
+ * after the step.
  */
 @OnLane("simulation")
 public final class RaftDecisions {
@@ -86,7 +86,7 @@ public final class RaftDecisions {
   /** By member and term: the last step in which the member sent a message in that term. */
   private final Map<Long, NavigableMap<Long, Long>> sent = new TreeMap<>();
 
-  /** The last step in which a leader had each configuration. */
+  /** For each configuration, the last step in which a leader used it. */
   private final Map<Configuration, Long> ledWith = new LinkedHashMap<>();
 
   private long steps;
@@ -225,7 +225,7 @@ public final class RaftDecisions {
     }
     long term = process.role.term();
     if (process.leadsIn(term) && process.configuration.isSoleVoter(member)) {
-      return; // A sole voter needs no confirmation, and may ignore entries that it has not applied.
+      return; // A sole voter needs no confirmation, and its read index may omit unapplied entries.
     }
     if (index < start.commit()) {
       violated(

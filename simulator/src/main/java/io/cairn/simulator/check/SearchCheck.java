@@ -81,8 +81,8 @@ public final class SearchCheck {
   }
 
   /**
-   * Refused calls have no effect; serializable reads and reads of old revisions need no place in
-   * the order.
+   * Whether an operation takes part in the search. Refused calls have no effect, and serializable
+   * reads and reads of old revisions need no position in the order.
    */
   private static boolean isJudged(Operation operation) {
     boolean past = operation.call() instanceof Call.Range(var range) && range.revision() > 0;

@@ -85,7 +85,7 @@ final class SearchPruning {
 
   private final Map<Long, Long> pinned = new HashMap<>();
 
-  /** By time of return: the highest revision in any response up to then. */
+  /** For each return time, the highest revision in any response up to that time. */
   private final NavigableMap<Long, Long> known = new TreeMap<>();
 
   SearchPruning(List<Operation> history, List<Operation> judged) {
@@ -136,7 +136,7 @@ final class SearchPruning {
     return revision + 1 < Integer.MAX_VALUE ? taken.nextClearBit((int) revision + 1) : revision + 1;
   }
 
-  /** The number of revisions up to this one that unanswered operations may have. */
+  /** The number of revisions up to {@code revision} that operations without a response may have. */
   long countFree(long revision) {
     return revision < Integer.MAX_VALUE
         ? revision - taken.get(0, (int) revision + 1).cardinality()
@@ -157,14 +157,14 @@ final class SearchPruning {
     return pinned.getOrDefault(operation.number(), 0L);
   }
 
-  /** The version that a key must get at a revision, or 0 if no response has it. */
+  /** The version that a key must get at a revision, or 0 if no response shows that version. */
   long versionAt(Bytes key, long modRevision) {
     return versions.getOrDefault(new Written(key, modRevision), 0L);
   }
 
   /**
-   * The version that a key with this create revision had in the first response after another
-   * revision; {@link Long#MAX_VALUE} if there is none.
+   * The version of the key with this create revision at the first revision after {@code revision}
+   * that a response shows; {@link Long#MAX_VALUE} if there is none.
    */
   long versionAfter(Bytes key, long createRevision, long revision) {
     NavigableMap<Long, Long> seen = versionsOf.get(new Created(key, createRevision));
@@ -317,7 +317,7 @@ final class SearchPruning {
       case PutRequest request -> {
         Valued valued = new Valued(request.key(), request.value());
         long seen = firstSeenMods.getOrDefault(valued, 0L);
-        // A put that keeps the value still changes its revision.
+        // A put that keeps the value still changes the key's modification revision.
         boolean certain =
             !request.ignoreValue()
                 && !keptValues.contains(request.key())

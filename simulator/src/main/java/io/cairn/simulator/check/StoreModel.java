@@ -71,8 +71,9 @@ public final class StoreModel {
   private final NavigableMap<Long, Long> leases = new TreeMap<>();
 
   /**
-   * The production implementation, which members must match whatever state they have recovered or
-   * received. {@link OrderedCheck} compares its decisions with those of {@link #rights}.
+   * The production implementation of access control. Members must match it, whether they have
+   * recovered their state or received a snapshot. {@link OrderedCheck} compares its decisions with
+   * those of {@link #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
 

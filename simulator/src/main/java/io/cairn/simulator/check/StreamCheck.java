@@ -12,10 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a stream keeps its watchers apart: no message comes between the fragments of a
- * revision, because clients join fragments without checking the watcher; a progress notification
- * has no revision below one that was sent; and a watcher has messages only between its creation and
- * its end. {@link WatchCheck} checks the events.
+ * Checks the order of messages on a watch stream. No message may come between the fragments of a
+ * revision, because clients join fragments without checking the watcher. The revision of a progress
+ * notification must not be below a revision that was already sent. A watcher may have messages only
+ * between its creation and its cancellation. {@link WatchCheck} checks the events.
  */
 @OnLane("owner")
 final class StreamCheck {
@@ -38,8 +38,8 @@ final class StreamCheck {
 
   private List<Violation> check() {
     @Nullable Said fragment = null;
-    // Several watchers may lose their permission at once. Clients drop the fragments at the first
-    // cancellation, so the watcher of the fragments must be among them.
+    // Several watchers may lose their permission at once. Clients drop pending fragments at the
+    // first cancellation, so the watcher that the fragments belong to must be cancelled too.
     boolean isDropped = false;
     for (Said said : conversation.messages()) {
       hear(said);
@@ -62,7 +62,10 @@ final class StreamCheck {
     return violations;
   }
 
-  /** Compaction may remove the rest of a revision; clients then drop its beginning. */
+  /**
+   * Compaction may remove the rest of a revision; clients then drop the fragments that they have
+   * received.
+   */
   private static boolean goesOnOrEnds(Said said) {
     return said.kind() == Kind.EVENTS
         || said.kind() == Kind.FRAGMENT

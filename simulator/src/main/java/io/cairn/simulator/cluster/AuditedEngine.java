@@ -16,11 +16,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine whose commits are checked against O4: the applied index is committed in one batch with
- * term, revision and compact revision as of that entry, and with every change of the small tables;
- * no record follows a stored revision that is below its own. Also compares the content that all
- * engines must share as of an entry (I7). An engine that is receiving a snapshot is not checked
- * until that is complete.
+ * An engine whose commits are checked against O4. The applied index must be committed in one batch
+ * with the term, revision and compact revision as of that entry, and with every change of the small
+ * tables. No record may be committed after its revision has been committed. This class also
+ * compares the content that all engines must share as of an entry (I7). An engine that is receiving
+ * a snapshot is not checked until the snapshot is complete.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AuditedEngine implements ForwardingEngine {

@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the invariants that must hold at every moment, by observing what each member applies,
- * believes and publishes. docs/simulator.md defines their names.
+ * Checks the invariants that must hold at every moment, by observing the entries that each member
+ * applies, the leader that it reports and the state that it publishes. docs/simulator.md defines
+ * the names of the invariants.
  */
 @OnLane("simulation")
 public final class ClusterInvariants {

@@ -32,8 +32,8 @@ record ExitReason(String what, Throwable cause) {
   }
 
   /**
-   * Whether the member has detected that its data is incomplete. A late message from a leader to an
-   * earlier run can also reveal that.
+   * Whether the member has detected that its data is incomplete. A late message that a leader sent
+   * to an earlier run can also reveal the loss.
    */
   boolean hasDetectedLoss() {
     return isRefusedByOthers()

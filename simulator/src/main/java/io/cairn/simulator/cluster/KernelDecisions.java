@@ -21,7 +21,9 @@ public final class KernelDecisions {
   /** For each member, the time at which it requested the newest read index that it has received. */
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
-  /** The latest such time among the members that were entitled to renew leases. */
+  /**
+   * The latest request time of a read index received by a member that was entitled to renew leases.
+   */
   private long lessorConfirmed;
 
   private long moments;
@@ -30,7 +32,7 @@ public final class KernelDecisions {
     this.cluster = cluster;
   }
 
-  /** A number that is higher at each call; it orders moments within one event too. */
+  /** A counter that increases with each call, so that it also orders moments within one event. */
   public long now() {
     return ++moments;
   }
@@ -38,8 +40,8 @@ public final class KernelDecisions {
   /**
    * Records that a member has received a read index.
    *
-   * @param isLessor whether it has been the leader since it asked, and had applied an entry of its
-   *     term by then
+   * @param isLessor whether the member has been the leader since it requested the index, and had
+   *     applied an entry of its term by then
    */
   void confirmed(SimulatedMember member, long askedAt, boolean isLessor) {
     confirmed.merge(member.id(), askedAt, Math::max);

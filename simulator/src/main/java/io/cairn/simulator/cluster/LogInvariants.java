@@ -67,7 +67,7 @@ public final class LogInvariants {
     return index < committedTerms.size() ? committedTerms.get((int) index) : ModelLog.NONE;
   }
 
-  /** A member, through all its restarts. */
+  /** The observer of one member, across all its restarts. */
   final class Watched implements CoreObserver {
     private record Sync(long token, long atNanos) {}
 
@@ -76,10 +76,13 @@ public final class LogInvariants {
     /** The entries that survive any crash that leaves the disk intact. */
     private final ModelLog durable = new ModelLog();
 
-    /** The entries that were durable when its directory was wiped or replaced by an older copy. */
+    /**
+     * The entries that were durable when the member's directory was wiped or replaced by an older
+     * copy.
+     */
     private final ModelLog promised = new ModelLog();
 
-    /** The restart counts of other members that it has durably recorded. */
+    /** The restart counts of other members that this member has durably recorded. */
     private final Map<Long, Long> boots = new TreeMap<>();
 
     private HardState durableState = HardState.INITIAL;
@@ -112,7 +115,10 @@ public final class LogInvariants {
       syncs.clear();
     }
 
-    /** Records that the directory is lost. Other members may still rely on its acknowledgements. */
+    /**
+     * Records that the directory is lost. Other members may still rely on this member's
+     * acknowledgements.
+     */
     void forgets() {
       promised.become(durable);
       durable.reset(0, 0);
@@ -159,7 +165,7 @@ public final class LogInvariants {
       commit = 0;
     }
 
-    /** I4 and I14: durable entries are recovered, unless others have replaced them. */
+    /** I4 and I14: durable entries are recovered, unless other entries have replaced them. */
     private void checkFound(Recovered recovered) {
       HardState found = recovered.hardState();
       check(
@@ -299,7 +305,8 @@ public final class LogInvariants {
           token <= askedToken,
           "O2",
           () -> member + " syncs a persist that was not issued: " + token);
-      // If the result of the sync is invisible until it completes, the power may fail until then.
+      // If the result of the sync is invisible until the sync completes, a power failure can lose
+      // the data until then.
       syncs.add(new Sync(token, member.life().isInvisible() ? queue.now() : Long.MIN_VALUE));
       settle();
     }
@@ -358,7 +365,7 @@ public final class LogInvariants {
           () -> member + " sends a message that its durable state does not support: " + message);
     }
 
-    /** O3: an applied entry would be recovered after a crash. */
+    /** O3: an applied entry must survive a crash. */
     void applies(long index, long term) {
       settle();
       check(

@@ -82,7 +82,7 @@ public final class SimulatedCluster {
     return queue;
   }
 
-  /** What connects the members. */
+  /** The network between the members. */
   public SimulatedNetwork network() {
     return network;
   }
@@ -92,7 +92,7 @@ public final class SimulatedCluster {
     return outside;
   }
 
-  /** The observer. */
+  /** The observer of the cluster's invariants. */
   public ClusterInvariants invariants() {
     return invariants;
   }
@@ -143,9 +143,9 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Whether all other members can distinguish the directory of a member from any other; before that
-   * no member can detect that it is gone. A single founder would found another cluster without
-   * asking any member.
+   * Whether all other members can distinguish a member's directory from any other directory. Until
+   * then, no member can detect the loss of the directory. The result is false for a sole founder,
+   * which would found a new cluster without asking any member.
    */
   public boolean knowsDirectoryOf(SimulatedMember member) {
     if (founders.equals(List.of(member.id()))) {
@@ -155,7 +155,9 @@ public final class SimulatedCluster {
         .allMatch(other -> other == member || other.log().knowsDirectoryOf(member.id()));
   }
 
-  /** The other members that have durably recorded a later start of a member than the given one. */
+  /**
+   * The other members that have durably recorded a start of {@code member} later than {@code boot}.
+   */
   List<SimulatedMember> witnesses(SimulatedMember member, long boot) {
     return members.values().stream()
         .filter(other -> other != member && other.log().bootsOf(member.id()) > boot)

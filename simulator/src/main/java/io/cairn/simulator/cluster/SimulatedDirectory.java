@@ -41,7 +41,10 @@ final class SimulatedDirectory {
   private boolean wiped;
   private boolean rolledBack;
 
-  /** Whether the member has recorded its refusal since the older copy was restored. */
+  /**
+   * Whether the member has recorded, since the older copy was restored, that other members refuse
+   * it.
+   */
   private boolean remembersRefusal;
 
   /**
@@ -169,7 +172,7 @@ final class SimulatedDirectory {
     return rolledBack && !remembersRefusal;
   }
 
-  /** Notes that the directory has recorded its refusal by other members. */
+  /** Notes that the directory has a record that other members refuse it. */
   void remembersRefusal() {
     remembersRefusal = true;
   }

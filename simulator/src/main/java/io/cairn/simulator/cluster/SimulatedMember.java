@@ -178,8 +178,8 @@ public final class SimulatedMember {
   /**
    * Replaces the directory with its copy while no process runs. This requires a witness, which is
    * another member that has durably recorded a later start; otherwise no member could detect the
-   * older copy. Until the member has recorded its refusal, it is started only when a witness is
-   * reachable.
+   * older copy. Until the member has recorded that it is refused, it is started only when a witness
+   * is reachable.
    *
    * @return whether there is a witness
    */
@@ -238,7 +238,7 @@ public final class SimulatedMember {
     mayFail = true;
   }
 
-  /** Starts a process on the content that the last one left. */
+  /** Starts a process on the data that the previous process left. */
   public void start() {
     if (isUp() || lacksWitness()) {
       return;
@@ -255,7 +255,7 @@ public final class SimulatedMember {
     started.enter(() -> open(started));
   }
 
-  /** A process that died during a disk operation may not have been cleaned up yet. */
+  /** Cleans up after a process that died during a disk operation, if that has not been done yet. */
   private void clearAway() {
     crash(powerCut.takeHappened());
   }
@@ -405,7 +405,7 @@ public final class SimulatedMember {
       if (directory.needsWitness() && rng.below(2) == 0) {
         queue.after(WITNESS_DIES_WITHIN_NANOS, name + " loses a witness", this::loseWitnesses);
       }
-      directory.remembersRefusal(); // the member has recorded its refusal
+      directory.remembersRefusal(); // The member has recorded that it is refused.
     }
     // Clean up later, because the code of the process is still on the stack.
     MemberLife ended = life;
@@ -420,8 +420,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Crashes the members that could detect the older copy, to check that the member has recorded its
-   * refusal.
+   * Crashes the members that could detect the older copy, to check that the member has recorded
+   * that it is refused.
    */
   private void loseWitnesses() {
     for (SimulatedMember witness : cluster.witnesses(this, directory.bootOfCopy())) {

@@ -8,7 +8,7 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The surroundings of a shared log, which has faults while the members have theirs. */
+/** The environment of a shared log. The log has faults during the same phase as the members. */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {
   private final EventQueue queue;

@@ -41,7 +41,10 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   /** Leaves space for a few records in addition to the table of the value cache. */
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
-  /** At a reduced scale, the limits up to this one range from no segment to many in each shard. */
+  /**
+   * The highest limit of the secondary cache. At a reduced scale, the limits up to this value allow
+   * from zero to many segments in each shard.
+   */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 
   private static final int RETAINED_REVISIONS = 50;
@@ -109,7 +112,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     return new SimulatedServer(kernel, observed, log);
   }
 
-  /** The limit of the secondary cache changes whenever the member asks for it. */
+  /** Returns a limit for the secondary cache that changes each time the member reads it. */
   private static SpareMemory spareMemory(SimulatedCluster cluster, Rng dice) {
     return borrowedBytes -> {
       long limit = dice.below(SPARE_BYTES_MAX);
@@ -131,7 +134,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     };
   }
 
-  /** Takes legal but unlikely choices now and then. */
+  /** Returns a probe that occasionally makes legal but unlikely choices. */
   private static Probe probe(SimulatedCluster cluster, Start start) {
     int perMille = cluster.knobs().probePerMille();
     Rng dice = start.dice().split("probe " + start.number());

@@ -16,7 +16,7 @@ final class StatusObserver {
   /** The last status of the current run. */
   private @Nullable ConsensusStatus last;
 
-  /** The entries that leaders have relied on, over all runs. */
+  /** The index up to which leaders have relied on this member's log, over all its runs. */
   private long acknowledged;
 
   StatusObserver(SimulatedCluster cluster, SimulatedMember member) {
@@ -29,7 +29,7 @@ final class StatusObserver {
     last = null;
   }
 
-  /** Cheap if nothing relevant has changed. */
+  /** Checks the current status. The call is cheap if nothing relevant has changed. */
   @SuppressWarnings("ReferenceEquality") // The status is replaced when it changes.
   void look(Consensus consensus) {
     ConsensusStatus status = consensus.status();

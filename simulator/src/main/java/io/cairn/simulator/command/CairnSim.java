@@ -178,8 +178,8 @@ public final class CairnSim {
       }
     }
     batch.report(processNanos() - process).forEach(out::println);
-    // Some situations occur only with Cairn's own parts, and real engines do not report what a
-    // crash has cost them.
+    // Some situations occur only with Cairn's own parts, and real engines do not report which
+    // commits they lost in a crash.
     boolean enough = !parts.areOfCairn() || batch.runs() < 500 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;

@@ -21,9 +21,9 @@ import javax.tools.ToolProvider;
  * Plants bugs, one at a time, into copies of the sources, and checks whether the simulator finds
  * them. A bug that survives means that a check, a fault or a generator is missing.
  *
- * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines say how many seeds it
- * may take. A patch that does not apply any more is a failure, too. The copies are compiled into a
- * directory that precedes the class path of a separate process.
+ * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines say within how many
+ * seeds it must be found. A patch that does not apply any more is a failure, too. The copies are
+ * compiled into a directory that precedes the class path of a separate process.
  */
 final class Mutants {
   /** Bugs that need at most this many seeds are tried in normal runs. */
@@ -31,7 +31,7 @@ final class Mutants {
 
   /**
    * Normal runs try only bugs that were found within this many seeds before. Any code change alters
-   * the course of each seed, so a bug that few seeds find could be missed.
+   * the course of each seed, so a bug that only a few seeds reveal could be missed.
    */
   private static final int QUICK_SEEDS = 3;
 

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader and one follower append entries that no other member receives. Another leader
  * replaces these entries, and transfers leadership back. The follower's earlier acknowledgements
- * say nothing about the leader's new log, and must not count. Random faults rarely produce this:
- * too few members must have the entries to commit them, and the acknowledgements must be delayed
- * through two elections.
+ * say nothing about the leader's new log, and must not count. Random faults rarely produce this
+ * sequence: the entries must reach too few members to be committed, and the acknowledgements must
+ * be delayed through two elections.
  */
 @OnLane("owner")
 final class Comeback {
-  /** A smaller cluster has no minority of two. */
+  /** A smaller cluster cannot have a minority of two members. */
   static final int MEMBERS_MIN = 5;
 
   private static final int TICKS_MAX = 40;

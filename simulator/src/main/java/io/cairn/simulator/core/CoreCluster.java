@@ -77,7 +77,8 @@ final class CoreCluster {
   }
 
   /**
-   * Delivers the matching messages that are in flight now, in order, but not those that they cause.
+   * Delivers the matching messages that are in flight now, in order, but not the messages that they
+   * cause.
    */
   int deliver(Predicate<Message> which) {
     List<Message> now = new ArrayList<>();

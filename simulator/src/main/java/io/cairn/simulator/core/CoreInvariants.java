@@ -89,7 +89,7 @@ final class CoreInvariants {
         acknowledged);
   }
 
-  /** Counts how often each rare situation occurred: one that never occurs is not tested. */
+  /** Counts how often each rare situation occurred. A situation that never occurs is not tested. */
   Map<String, Integer> reached() {
     return reached;
   }

@@ -92,7 +92,7 @@ final class CoreMember {
     return copy;
   }
 
-  /** Everything that determines the member's possible steps and losses. */
+  /** Everything that determines which steps the member can take and which data it can lose. */
   List<Object> situation() {
     return List.of(
         core == null ? 0L : core.fingerprint(),
@@ -245,7 +245,7 @@ final class CoreMember {
     for (int i = 0; i < countMax && core != null && !unapplied.isEmpty(); i++) {
       Entry entry = unapplied.removeFirst();
       if (entry.index() <= state.index()) {
-        continue; // a snapshot has replaced it
+        continue; // A snapshot has replaced the entry.
       }
       cluster.invariants().applied(this, entry);
       if (entry.kind() == EntryKind.CONFIGURATION) {
@@ -282,7 +282,7 @@ final class CoreMember {
   }
 
   private void release() {
-    // There is a single queue, as in the runtime: a waiting message delays those after it.
+    // There is a single queue, as in the runtime: a waiting message delays all later messages.
     while (!waiting.isEmpty() && waiting.getFirst().after() <= durableToken) {
       Message message = waiting.removeFirst().message();
       cluster.invariants().sent(this, message);

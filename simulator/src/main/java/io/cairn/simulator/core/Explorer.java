@@ -90,7 +90,10 @@ public final class Explorer {
 
   private final long statesMax;
 
-  /** Assigns a number to each distinct part of a state. States are equal if their numbers are. */
+  /**
+   * Assigns a number to each distinct part of a state. States are equal if their parts have the
+   * same numbers.
+   */
   private final Map<Object, Integer> numbers = new HashMap<>();
 
   // Hashes of those numbers: among a hundred million states, two share a hash with a probability of

@@ -22,8 +22,8 @@ import java.util.TreeMap;
  * invariants are checked after every step. When the faults stop, the cluster must converge and
  * accept proposals again.
  *
- * <p>There is no clock and no engine, so it reaches corner cases of the protocol thousands of times
- * faster than whole members do.
+ * <p>There is no clock and no engine, so this class reaches corner cases of the protocol thousands
+ * of times faster than whole members do.
  */
 @OnLane("owner")
 public final class RandomCluster {
@@ -45,7 +45,7 @@ public final class RandomCluster {
     for (long id = 1; id <= size; id++) {
       founders = founders.with(new Configuration.Member(id, false, 0));
     }
-    // Clusters of four have to read back most of what they apply.
+    // Clusters of four get little memory, so they must read most entries back from disk.
     int memory = size == 4 ? 100 : 1 << 20;
     Settings settings =
         new Settings(
@@ -265,10 +265,10 @@ public final class RandomCluster {
   }
 
   /**
-   * Whether the cluster is stuck on the vote of a removed member. This happens if one of two voters
-   * was removed, and the other crashed and lost an acknowledged entry before it learned of the
-   * removal. It is a known limit of changes that take effect when they are applied, and etcd shares
-   * it. About one in 40,000 of these clusters reaches this state.
+   * Whether the cluster is stuck waiting for the vote of a removed member. This happens if one of
+   * two voters was removed, and the other voter crashed and lost an acknowledged entry before it
+   * learned of the removal. This is a known limitation of membership changes that take effect when
+   * they are applied; etcd has it too. About one in 40,000 of these clusters reaches this state.
    */
   private boolean dependsOnARemovedMember() {
     for (CoreMember removed : cluster.members.values()) {

@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * A real engine in a process that may exit without closing anything. The operating system would
- * release its resources; this class does so in the order that S11 requires.
+ * release the engine's resources; this class releases them in the order that S11 requires.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AbandonableEngine implements ForwardingEngine {

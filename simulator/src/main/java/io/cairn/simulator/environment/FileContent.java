@@ -8,19 +8,22 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The content of a file: as readers see it, as it is on the medium, and the writes between the two,
- * each of which a crash may keep or lose.
+ * The content of a file: the bytes that readers see, the bytes on the medium, and the pending
+ * writes. A crash may keep or lose each pending write.
  */
 @OnLane("simulation")
 final class FileContent {
   /** Bytes written at a position; empty if only the size changes. */
   record Write(long at, Bytes bytes, long sizeAfter) {}
 
-  /** A write that may still be lost, or that a failed sync has lost for good. */
+  /** A write that may still be lost, or that a failed sync has lost permanently. */
   static final class Pending {
     final Write write;
 
-    /** A task runs at once, so this is in the future if the task has synced before. */
+    /**
+     * The virtual time of the write. A task runs without interruption, so this time is in the
+     * future if the task has already waited for a sync.
+     */
     final long writtenAtNanos;
 
     boolean lost;

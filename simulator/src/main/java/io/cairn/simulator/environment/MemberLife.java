@@ -111,9 +111,10 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   }
 
   /**
-   * Whether the effects of the running task are invisible until its duration is over. That holds
-   * for the lanes of overlapping syncs, and for the log lane in those runs in which the consensus
-   * lane waits for it. Elsewhere others may see a result at once, as if it had taken no time.
+   * Whether the effects of the running task are invisible until its duration is over. This is true
+   * for the lanes of overlapping syncs, and for the log lane in runs in which the consensus lane
+   * waits for it. On any other lane, the result may be visible at once, as if the task had taken no
+   * time.
    */
   public boolean isInvisible() {
     SimulatedLane lane = running;
@@ -130,7 +131,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     pausedUntilNanos = Math.max(pausedUntilNanos, nanos);
   }
 
-  /** Changes the machine under the running process. */
+  /** Changes the properties of the machine while the process runs. */
   public void change(Machine next) {
     clockBaseNanos = nanos();
     clockSetAtNanos = queue.now();

@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member on a {@link SimulatedNetwork}: its connections, its knowledge of other
- * members, and its receivers. It reconnects as long as it runs; the network decides what arrives.
+ * The endpoint of one run of a member on a {@link SimulatedNetwork}: its connections, its knowledge
+ * of other members, and its receivers. The endpoint reconnects as long as the process runs; the
+ * network decides which messages arrive.
  */
 @OnLane("simulation")
 final class NetworkEnd implements PeerNetwork {
@@ -164,7 +165,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * An unknown member has connected and disconnected: this member connects back to get the reason.
+   * Connects back to an unknown member that has connected and disconnected, to learn whether that
+   * member refuses this one, and why.
    */
   private void callBack(NetworkEnd caller) {
     if (peers.containsKey(caller.member) || refuses(caller) != null) {

@@ -39,7 +39,7 @@ final class PowerFailure {
     return new PowerFailure(rng, rng.below(3) == 0 ? rng.below(TORN) : TORN + rng.below(2));
   }
 
-  /** Whether the next write or change that is not durable survives, at least in part. */
+  /** Whether the next non-durable write or directory change survives, at least in part. */
   boolean spares() {
     return mode == ALL || mode >= TORN || (mode == HALF && rng.below(2) == 0);
   }

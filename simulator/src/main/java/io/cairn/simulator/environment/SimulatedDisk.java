@@ -104,8 +104,8 @@ public final class SimulatedDisk implements Disk {
   }
 
   /**
-   * Sets a function that tells whether the completion of a sync is invisible until its time is
-   * over.
+   * Sets a function that tells whether the completion of a sync is invisible until its duration has
+   * elapsed.
    */
   public void syncsAreInvisibleWhile(BooleanSupplier invisible) {
     goesOn = invisible;
@@ -349,7 +349,7 @@ public final class SimulatedDisk implements Disk {
     return used;
   }
 
-  /** Fails the power before an operation, if it is due. */
+  /** Cuts the power before an operation, if a power failure is due. */
   private void operation() {
     if (operationsLeft >= 0 && --operationsLeft < 0) {
       powerFailed(PowerFailure.withinAnOperation(rng));
@@ -432,7 +432,8 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // Data that a dead process's sync is still writing is not dirty.
+          // Data that a sync of a dead process is still writing is not dirty, so this failure does
+          // not lose it.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

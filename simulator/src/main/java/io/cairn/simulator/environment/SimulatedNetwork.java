@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The connections between members. Every directed pair has its own properties; connections are
- * established, break, and are established again; messages in flight on a broken one are lost, or
- * arrive late.
+ * The connections between members. Each direction between two members has its own properties.
+ * Connections are established, break, and are established again. Messages in flight on a broken
+ * connection are lost, or arrive late.
  *
  * <p>Messages of one connection and channel arrive in order (N1), unless {@link Wire#wild} says
- * otherwise, which consensus must tolerate as well.
+ * otherwise. Consensus must tolerate that case as well.
  */
 @OnLane("simulation")
 public final class SimulatedNetwork {

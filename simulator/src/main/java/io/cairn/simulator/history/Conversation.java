@@ -12,7 +12,7 @@ import java.util.List;
  * @param messages the messages, in order
  */
 public record Conversation(int client, long member, List<Said> messages) {
-  /** Stands for all watchers of the stream. */
+  /** The watcher ID that stands for all watchers of the stream. */
   public static final long ALL = -1;
 
   /** Copies the list. */
@@ -42,7 +42,8 @@ public record Conversation(int client, long member, List<Said> messages) {
    * A message.
    *
    * @param watcher its id on the stream, {@link #ALL} for a notification to every watcher
-   * @param revision the last one of its events, or that of the header for a notification; else 0
+   * @param revision the revision of its last event, or of the header for a notification; otherwise
+   *     0
    */
   public record Said(long watcher, Kind kind, long revision) {}
 }

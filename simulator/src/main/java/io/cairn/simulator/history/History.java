@@ -10,7 +10,7 @@ import java.util.List;
  * @param operations the calls of clients
  * @param watchings the messages to watchers
  * @param conversations the order of messages on watch streams
- * @param promises the responses about leases
+ * @param promises the responses to grants and keep-alives
  */
 public record History(
     List<LogEntry> log,

@@ -20,7 +20,7 @@ public record Operation(
     long calledNanos,
     long returnedNanos,
     Outcome outcome) {
-  /** The call has not returned. */
+  /** The return time of a call that has not returned. */
   public static final long NEVER = Long.MAX_VALUE;
 
   /** Whether the call succeeded. */

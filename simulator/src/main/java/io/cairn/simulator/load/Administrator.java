@@ -147,7 +147,7 @@ public final class Administrator {
     return new AuthRequest.RoleGrantPermission(role, new Permission(kind, range()));
   }
 
-  /** Draws from few enough ranges that revocations often match a grant. */
+  /** Draws a range. There are few different ranges, so that revocations often match a grant. */
   private KeyRange range() {
     return switch (rng.below(10)) {
       case 0 -> KeyRange.ALL;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The credentials of a client. Half of the users have a certificate. The others log in for a token,
- * and use it at every member until one refuses it.
+ * and use it at every member until a member refuses it.
  */
 @OnLane("simulation")
 public final class Credentials {

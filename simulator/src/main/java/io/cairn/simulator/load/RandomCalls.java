@@ -21,14 +21,17 @@ import java.util.List;
 /** Generates random calls. Fields vary independently, and no value is written twice. */
 @OnLane("simulation")
 public final class RandomCalls {
-  /** Wide ranges use separate keys, so that they do not join all other keys into one component. */
+  /**
+   * Wide ranges use separate keys, so that they do not join all other keys into one component of
+   * the search.
+   */
   private static final int WIDE_KEYS = 200;
 
   private static final int LEASES = 6;
 
   /**
-   * The other leases are renewed or revoked only every few seconds, so that they collect keys, are
-   * checkpointed and expire.
+   * The number of frequently used leases. The other leases are renewed or revoked only every few
+   * seconds, so that they collect keys, are checkpointed and expire.
    */
   private static final int BUSY_LEASES = 4;
 
@@ -244,7 +247,7 @@ public final class RandomCalls {
       case 0, 1 -> new Call.Grant(leaseId(), 1L + rng.below(mix.leaseSeconds()));
       case 2 -> new Call.Revoke(busyLeaseId());
       case 3, 4 -> {
-        // Wide keys are rarely overwritten, so they stay attached.
+        // Wide keys are rarely overwritten, so they stay attached to their lease.
         long quiet = 1L + BUSY_LEASES + rng.below(LEASES - BUSY_LEASES);
         yield new Call.Put(new PutRequest(wideKey(), value(), quiet, false, false, false));
       }

@@ -66,7 +66,8 @@ final class RangeCall {
     return new RangeCall(cluster, member, rng, caller, request)
         .read()
         .exceptionallyCompose(failure -> {
-          // A snapshot may lack the revision of the first part. The client then starts again.
+          // After the member has installed a snapshot, the revision of the first part may be gone.
+          // The client then starts the read again.
           boolean isOvertaken =
               StoreFutures.cause(failure) instanceof StoreException refusal
                   && refusal.reason() instanceof Reason.Compacted

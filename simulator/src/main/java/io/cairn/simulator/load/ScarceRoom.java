@@ -15,7 +15,7 @@ final class ScarceRoom implements AnswerRoom {
 
   @Override
   public boolean take(long bytes) {
-    return true; // The model expects the whole response to a write.
+    return true; // Always succeed, because the model expects the complete response to a write.
   }
 
   @Override

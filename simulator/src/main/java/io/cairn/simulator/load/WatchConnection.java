@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchConnection {
   private static final int MESSAGE_OVERHEAD_BYTES = 20;
 
-  /** The size of a response that has more than one revision. */
+  /** The size limit of a response that has more than one revision. */
   private static final int BATCH_BYTES = 1 << 20;
 
   /** The maximum number of long values in one revision, including previous values. */
@@ -254,8 +254,8 @@ final class WatchConnection {
   }
 
   /**
-   * Continues if the events have the same length as before. The client may already have the
-   * beginning of the message.
+   * Continues with the events that were read again, if they have the same length as before. The
+   * length must match because the client may already have the beginning of the message.
    */
   private void takeAgain(WatchMessage.Events events, @Nullable List<Bytes> runs) {
     if (over) {

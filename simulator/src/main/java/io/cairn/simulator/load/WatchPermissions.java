@@ -64,7 +64,8 @@ final class WatchPermissions {
   }
 
   private void checkRefusal(Watcher watcher, Reason reason) {
-    // The token of a user can be refused for many reasons; root has a certificate.
+    // A user's token can be refused for many reasons, so such refusals are not checked. Root uses a
+    // certificate.
     boolean needsCause = reason instanceof Reason.PermissionDenied || user.equals(Users.ROOT);
     if (needsCause && isPermittedSince(watcher.sinceIndex(), watcher)) {
       violated("wrongly answers " + reason + " to", watcher);

@@ -141,7 +141,7 @@ public final class WatchingClient {
     awake();
   }
 
-  /** Knows the events of the run. */
+  /** Looks up the events of the run. */
   public interface Events {
     /** Whether there is an event for such a watcher between two revisions. */
     boolean any(KeyRange range, Watching.Flags flags, long from, long to);
@@ -153,9 +153,10 @@ public final class WatchingClient {
   }
 
   /**
-   * Whether a progress notification for the whole stream has named {@code revision} or a later one;
-   * requests one now and then until it has. There is no notification while a watcher waits for a
-   * future revision, as one does that resumes where another ended.
+   * Whether a progress notification for the whole stream has reported {@code revision} or a later
+   * revision. Until then, this method requests a notification periodically. No notification is sent
+   * while a watcher waits for a future revision, as a watcher does that resumes where another one
+   * stopped.
    */
   public boolean hasNotice(long revision) {
     if (wanted.stream().anyMatch(range -> range.beginsAfter(revision))) {
@@ -430,7 +431,7 @@ public final class WatchingClient {
   }
 
   /**
-   * Asks for a refused watcher again after a while, on a new stream if the token was refused. After
+   * Requests a refused watcher again after a delay, on a new stream if the token was refused. After
    * the faults the permissions no longer change, so the client becomes root to catch up.
    */
   private void retry(WatchedRange range, Reason reason, WatchConnection from) {

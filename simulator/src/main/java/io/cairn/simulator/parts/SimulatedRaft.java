@@ -18,10 +18,7 @@ import java.util.concurrent.CompletionStage;
 /** Cairn's Raft with random sizes and the optional interfaces. */
 @ThreadSafe
 final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
-  /**
-   * The number of log segments that are kept for followers, and again for one that receives a
-   * snapshot.
-   */
+  /** The number of log segments that are kept for followers. */
   private static final long SEGMENTS_FOR_OTHERS = 2;
 
   private static final long SEGMENTS_WHILE_SENDING = 8;

@@ -69,7 +69,9 @@ final class JournalTables {
     upload = 0;
   }
 
-  /** Makes an exchange. Without {@code fences}, a late exchange of a process takes effect. */
+  /**
+   * Executes an exchange. Without {@code fences}, a late exchange of a process still takes effect.
+   */
   Response exchange(Request request, boolean fences) {
     Request.Sender sender = request.sender();
     MemberRow was = members.get(sender.member());

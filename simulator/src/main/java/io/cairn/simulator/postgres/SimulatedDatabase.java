@@ -33,7 +33,7 @@ final class SimulatedDatabase {
 
   /** Violations of the journal's rules, which the kit and the simulator must find. */
   enum Bug {
-    /** A late exchange takes effect after a later one (J4). */
+    /** A delayed exchange takes effect after a newer exchange (J4). */
     NO_FENCE,
     /** An exchange without a batch only reads, so a deposed primary responds (J2). */
     READS_DO_NOT_WRITE,

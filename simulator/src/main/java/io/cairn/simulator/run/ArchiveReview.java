@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 final class ArchiveReview {
   private static final long SECOND = 1_000_000_000;
 
-  /** This is longer than the time until a leader lists the archive again. */
+  /** The timeout for catching up. It exceeds the time until a leader lists the archive again. */
   private static final int CATCH_UP_SECONDS = 400;
 
   /** The number of random revisions. The ends of all ranges are restored too. */

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** A fault or an operator's action. The member is given by its number, or {@link #LEADER}. */
 public sealed interface Fault {
-  /** The leader at that time; for a restart, any member that is down. */
+  /** Stands for the leader at the time of the fault; in a restart, for any member that is down. */
   long LEADER = 0;
 
   /** A process is killed. With {@code power}, its disk loses unsynced data. */
@@ -25,7 +25,7 @@ public sealed interface Fault {
    *
    * @param clockPerMille the rate of its clock, 1000 if exact
    * @param wallOffsetMillis the error of its wall clock
-   * @param slowness the duration of everything, as a multiple
+   * @param slowness the factor by which everything takes longer
    */
   record Machine(long member, int clockPerMille, long wallOffsetMillis, int slowness)
       implements Fault {}
@@ -33,7 +33,7 @@ public sealed interface Fault {
   /** A machine is suspended, as a virtual one may be: its clock stands still, too. */
   record Sleep(long member, long millis) implements Fault {}
 
-  /** Nothing arrives from one member at another. */
+  /** No messages from one member reach another member. */
   record Cut(long from, long to) implements Fault {}
 
   /** Restores all connections to the default properties. */
@@ -75,7 +75,7 @@ public sealed interface Fault {
   /** The directory of a member that is down is copied. */
   record Copy(long member) implements Fault {}
 
-  /** The directory of a member that is down is replaced by that copy. */
+  /** The directory of a member that is down is replaced by its earlier copy. */
   record RollBack(long member) implements Fault {}
 
   /** Sets the free space of a disk; negative for unlimited. */

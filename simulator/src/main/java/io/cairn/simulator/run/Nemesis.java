@@ -181,7 +181,8 @@ final class Nemesis {
       }
       case Fault.RollBack(long number) -> {
         SimulatedMember member = find(number);
-        // Members that are added later cannot detect the older copy.
+        // Members that are added later cannot detect the older copy, so plans that add members skip
+        // this fault.
         boolean again = member != null && member.isRolledBack() && !member.isUp();
         if (member != null && !grows && (again || mayBeDamaged(member)) && member.rollBack()) {
           coverageCounters.count("directories rolled back" + (again ? " again" : ""));

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Repairs the cluster once faults are over: first a random majority, connected with each other,
- * while all other members stay broken; then all members of the cluster.
+ * Repairs the cluster after the fault phase. It first repairs and connects a random majority, while
+ * all other members stay broken. It then repairs all members.
  */
 @OnLane("simulation")
 final class Repairs {
@@ -51,9 +51,9 @@ final class Repairs {
   }
 
   /**
-   * Keeps a member broken: it is stopped, or disconnected in one or both directions. It is never
-   * reachable from only part of the majority, because it could then sustain a leader that the
-   * others never hear from.
+   * Keeps a member broken: it is stopped, or disconnected in one or both directions. The member is
+   * never reachable from only part of the majority, because it could then keep a leader in office
+   * that the other members never hear from.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);
@@ -83,9 +83,9 @@ final class Repairs {
   }
 
   /**
-   * Repairs more members until a majority exists again. That can be necessary because a pending
-   * membership change may be applied after the repair, and because a member that has not applied a
-   * change needs a majority of the previous voters.
+   * Repairs more members until a majority exists again. A pending membership change may be applied
+   * after the first repair. Also, a member that has not applied a change needs a majority of the
+   * previous voters.
    *
    * @return whether any member was repaired, in which case the timeout restarts
    */
@@ -123,9 +123,9 @@ final class Repairs {
   }
 
   /**
-   * A member that has not learned of the removal of others still needs their votes, although they
-   * have stopped; so does the last of two. As with etcd, the operator starts a removed member
-   * again.
+   * Restarts a removed member whose vote is needed, as an operator of etcd would. A member that has
+   * not learned of the removal of other members still needs their votes, although they have
+   * stopped. This also applies to the remaining member of a cluster of two.
    */
   private boolean bringBackIfNeeded() {
     for (SimulatedMember member : List.copyOf(core)) {
@@ -219,7 +219,7 @@ final class Repairs {
 
   /**
    * Whether every member whose directory was wiped or replaced by an older copy has been refused
-   * and has exited. Starts wiped ones that are down.
+   * and has exited. Starts wiped members that are down.
    */
   boolean areOutdatedRefused() {
     Configuration newest = newestConfiguration();
@@ -237,8 +237,8 @@ final class Repairs {
   }
 
   /**
-   * A member that was removed before it learned of the cluster's later members waits forever,
-   * because it knows no member that could refuse it: its operator stops it.
+   * Stops removed members that would wait forever, as an operator would. A member that was removed
+   * before it learned of the cluster's later members knows no member that could refuse it.
    */
   private void stopUnreachableRemovedMembers(List<Long> belonging) {
     List<Long> current = undamaged(belonging);

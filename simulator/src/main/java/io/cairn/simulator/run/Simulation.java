@@ -39,9 +39,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of one plan: (a) faults, with every invariant checked; (b) a majority is repaired and
- * connected, all others stay as broken as they are; (c) the majority must serve again within
- * bounded time; (d) all members are repaired, and must agree; (e) the histories are checked.
+ * Runs one plan in five phases. (a) Faults are injected, and every invariant is checked. (b) A
+ * majority is repaired and connected, while all other members stay broken. (c) The majority must
+ * serve again within a time limit. (d) All members are repaired, and must agree. (e) The histories
+ * are checked.
  */
 @OnLane("simulation")
 public final class Simulation {
@@ -49,7 +50,10 @@ public final class Simulation {
   private static final int PROBE_CLIENT = 99;
   private static final int FIRST_WATCHER = 100;
 
-  /** With more of them each watches single keys, so that few receive all events. */
+  /**
+   * Above this number of watching clients, each watches single keys, so that few clients receive
+   * all events.
+   */
   private static final int MANY_WATCHERS = 20;
 
   private final Plan plan;
@@ -64,7 +68,10 @@ public final class Simulation {
 
   private final List<Violation> violations = new ArrayList<>();
 
-  /** So many calls, the first ones, were made while nothing was wrong with any member. */
+  /**
+   * The number of initial calls that must get a response, because they were made while all members
+   * were healthy.
+   */
   private int mustBeAnswered;
 
   private Simulation(Plan plan, Parts parts) {
@@ -77,8 +84,8 @@ public final class Simulation {
   }
 
   /**
-   * Runs a plan with Cairn's own parts, and the same seed with its cores alone; everything that is
-   * wrong is in the outcome.
+   * Runs a plan with Cairn's own parts, and also runs its seed on bare Raft cores. The outcome
+   * lists all violations.
    */
   public static Outcome run(Plan plan) {
     Simulation simulation = new Simulation(plan, Parts.ofCairn());
@@ -86,7 +93,7 @@ public final class Simulation {
     return plan.scale().call(simulation::run);
   }
 
-  /** Runs a plan with members made of these parts; everything that is wrong is in the outcome. */
+  /** Runs a plan with members made of these parts. The outcome lists all violations. */
   public static Outcome run(Plan plan, Parts parts) {
     return plan.scale().call(new Simulation(plan, parts)::run);
   }
@@ -121,7 +128,7 @@ public final class Simulation {
         cluster.reached().count("halts that damage explains");
       }
     } catch (InvariantFailure failure) {
-      // A removal that was under way may leave so few that the damaged are half of them.
+      // A removal that was in progress may leave so few members that half of them are damaged.
       if (failure.isAboutProgress() && !repairs.canProceed()) {
         cluster.reached().count("halts that damage explains");
       } else {
@@ -160,7 +167,7 @@ public final class Simulation {
         history);
   }
 
-  /** The same seed with cores alone, which come to rare places of the protocol much sooner. */
+  /** Runs the same seed on bare Raft cores, which reach rare states of the protocol much sooner. */
   private void cores() {
     try {
       RandomCluster.playSome(plan.seed())
@@ -185,7 +192,7 @@ public final class Simulation {
     }
   }
 
-  // (a)
+  // Phase (a): inject faults.
   private void faults() {
     cluster.start();
     for (int i = 1; i <= plan.clients(); i++) {
@@ -237,7 +244,7 @@ public final class Simulation {
     return new WatchingClient.Habits(pace, plan.watchers() > MANY_WATCHERS, plan.millis());
   }
 
-  // (b) and (c)
+  // Phases (b) and (c): repair a majority, which must serve again.
   private void heal() {
     cluster.network().usual(SimulatedNetwork.Wire.GOOD);
     repairs.repairMajority();
@@ -260,7 +267,7 @@ public final class Simulation {
         i -> new Call.Put(PutRequest.of(Bytes.utf8("probe"), Bytes.utf8("p" + i))));
     for (SimulatedMember member : List.copyOf(repairs.core())) {
       if (!repairs.newestConfiguration().isVoter(member.id())) {
-        continue; // Its removal was on its way already.
+        continue; // The member's removal was already in progress.
       }
       probeUntilOk(
           () -> List.of(member),
@@ -280,14 +287,14 @@ public final class Simulation {
     Call number(int i);
   }
 
-  /** Asks again and again, a member at a time, until a call is answered. */
+  /** Repeats a call, at one member at a time, until the call succeeds. */
   private void probeUntilOk(
       Supplier<List<SimulatedMember>> at,
       LoadClient probe,
       String bound,
       int elections,
       ProbeCall call) {
-    // A call whose way was lost is refused only after the request timeout.
+    // A call whose messages were lost is refused only after the request timeout.
     long time = elections * electionNanos() + 2L * plan.knobs().requestMillis() * MILLI;
     long until = queue.now() + time;
     for (int i = 0; queue.now() < until; i++) {
@@ -336,7 +343,7 @@ public final class Simulation {
     }
   }
 
-  // (d)
+  // Phase (d): repair all members, which must agree.
   private void converge() {
     cluster.outside().heal();
     cluster.network().heal();
@@ -399,7 +406,7 @@ public final class Simulation {
 
   private void compareHashes(List<SimulatedMember> members) {
     Map<Long, MaintenanceService.KvHash> hashes = new TreeMap<>();
-    // Learners do not answer, but with a refusal.
+    // Learners refuse this request.
     List<Long> refused = new ArrayList<>();
     long revision = members.getFirst().kernel().published().state().revision();
     for (SimulatedMember member : members) {

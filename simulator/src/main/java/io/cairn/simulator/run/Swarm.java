@@ -23,7 +23,7 @@ public final class Swarm {
   private static final long SHORT_MILLIS = 12_000;
   private static final long LONG_MILLIS = 300_000;
 
-  /** Long enough for leases to be checkpointed, and for some of these to expire. */
+  /** Long enough for leases to be checkpointed, and for some checkpointed leases to expire. */
   private static final long LEASES_MILLIS = 1_000_000;
 
   // The factor by which calls and faults are rarer in a long run, which tests slow processes such
@@ -35,10 +35,10 @@ public final class Swarm {
   private static final int LEASE_SECONDS = 700;
   private static final int WATCH_THINK_MICROS = 350_000;
 
-  /** Five minutes become one second. */
+  /** The largest divisor of periods; it turns five minutes into one second. */
   private static final int TIME_DIVISOR_MAX = 300;
 
-  /** With a call this often, a short log is overwritten within a second. */
+  /** With this interval between calls, a short log is overwritten within a second. */
   private static final int BUSY_MICROS = 3_000;
 
   private static final int LONGEST_VALUE = 1_000_000;
@@ -162,7 +162,7 @@ public final class Swarm {
     Swarm swarm = new Swarm(rng.split("nemesis"), members, millis);
     swarm.draw();
     Knobs knobs = Knobs.draw(rng.split("knobs"));
-    // A snapshot may leave a call without an answer, which L7 forbids among healthy members.
+    // A snapshot may leave a call without a response, which L7 forbids among healthy members.
     boolean shortLog =
         !Plan.leaveMembersHealthy(swarm.faults) && rng.split("short log").below(2) == 0;
     return new Plan(
@@ -309,7 +309,7 @@ public final class Swarm {
         add(at + 50 + rng.below(1500), new Fault.Alarm(member, false));
       }
       case ROT -> {
-        // Do this once per seed: damage is permanent, and only a minority may be damaged.
+        // Do this at most once per seed: damage is permanent, and only a minority may be damaged.
         if (faults.isEmpty() && rng.split("roll back").below(3) == 0) {
           drawRollBack(at);
         } else if (faults.isEmpty()) {

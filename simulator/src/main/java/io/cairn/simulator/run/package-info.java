@@ -3,8 +3,8 @@
  * Seeds: the plans that they generate, the execution of a run, and its report.
  *
  * <p>{@link io.cairn.simulator.run.Plan} has all faults and the workload of a run, generated from a
- * seed in advance or read from a file; {@link io.cairn.simulator.run.Simulation} executes one;
- * {@link io.cairn.simulator.run.Minimizer} makes one smaller while it still fails. Nothing here
+ * seed in advance or read from a file; {@link io.cairn.simulator.run.Simulation} executes a plan;
+ * {@link io.cairn.simulator.run.Minimizer} shrinks a plan as long as it still fails. Nothing here
  * reads files or clocks; {@code command} does that.
  */
 @NullMarked

@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests whether a whole cluster with given parts keeps its promises under faults.
  *
- * <p>A subclass names the {@link #parts}. It runs some seeds that every run repeats, and fresh ones
- * from {@link Seeds}. A failed test has its seed in its name, as {@code -Dcairn.seed=n}, which
- * repeats it alone; the files below {@code target/simulations} help to find the cause, as
+ * <p>A subclass names the {@link #parts}. The suite runs some fixed seeds, and fresh seeds from
+ * {@link Seeds}. The name of a failed test contains the option {@code -Dcairn.seed=n}, which
+ * repeats only that seed. The files below {@code target/simulations} help to find the cause, as
  * docs/simulator.md describes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -34,7 +34,7 @@ public abstract class SimulationConformance {
   /** The parts of members. */
   protected abstract Parts parts();
 
-  /** The number of seeds that every run repeats, from 1 on. */
+  /** The number of fixed seeds, counted from 1, that every run repeats. */
   protected int seeds() {
     return SEEDS;
   }

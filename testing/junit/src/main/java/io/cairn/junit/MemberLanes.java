@@ -130,7 +130,7 @@ final class MemberLanes implements AutoCloseable {
       if (unfinished.getAndIncrement() == 0 && busy.register() >= 0) {
         Thread.ofVirtual()
             .name("cairn-" + name)
-            .uncaughtExceptionHandler((_, _) -> {}) // exit.fail() has reported it.
+            .uncaughtExceptionHandler((_, _) -> {}) // exit.fail() has already reported the failure.
             .start(this::run);
       }
     }

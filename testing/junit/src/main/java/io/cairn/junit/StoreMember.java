@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class StoreMember {
-  /** etcd's default, so that leases have the same minimum TTL. */
+  /** This is etcd's default, so that leases have the same minimum TTL as in etcd. */
   static final int ELECTION_MILLIS = 1000;
 
   static final int HEARTBEAT_MILLIS = 100;
@@ -185,7 +185,8 @@ final class StoreMember {
   }
 
   /**
-   * Completes when the member has published its attributes to the store; it serves from then on.
+   * Completes when the member has published its attributes to the store; the member serves requests
+   * from then on.
    */
   CompletionStage<Void> announced() {
     Running now = running;

@@ -29,7 +29,9 @@ final class TestClock implements TimeSource, AutoCloseable {
           Comparator.comparingLong(Timer::dueIn).thenComparingLong(timer -> timer.number));
   private volatile long advancedNanos;
 
-  /** A whole millisecond, so that leases expire exactly on time with a frozen clock. */
+  /**
+   * The origin is a whole millisecond, so that leases expire exactly on time with a frozen clock.
+   */
   private final long originNanos = Math.floorDiv(System.nanoTime(), 1_000_000L) * 1_000_000L;
 
   private long numbers;

@@ -45,10 +45,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Connect</b> by {@link #endpoint} with any etcd client, by {@link #newClient} through
  *       Java, or by {@link #put} and {@link #get} to set up and check data.
- *   <li><b>Advance time</b> with {@link #advance}. Only that makes leases expire, unless {@link
+ *   <li><b>Advance time</b> with {@link #advance}. Leases expire only through this method, unless
+ *   {@link
  *       CairnStore#realTime} is set.
  *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
- *       #slowDisk} and {@link #cutWatches}, each of which returns when the store serves again if it
+ *       #slowDisk} and {@link #cutWatches}, each of which waits until the store serves again, if it
  *       can; {@link #heal} undoes all faults.
  *   <li><b>Inspect</b> its requests and responses with {@link #seen}.
  * </ul>
@@ -250,7 +251,8 @@ public final class TestStore implements AutoCloseable {
     do {
       left = after.size();
       leader.await("lease");
-      // A barrier: this revocation changes nothing, and is applied after those proposed so far.
+      // This revocation acts as a barrier: it changes nothing, and is applied after all revocations
+      // proposed so far.
       var _ = await(leader.kernel().lease().revoke(Caller.LOCAL, NO_LEASE).handle((_, _) -> true));
       after = leases(leader);
     } while (after.size() < left);
@@ -448,7 +450,9 @@ public final class TestStore implements AutoCloseable {
         .toList();
   }
 
-  /** The leader of a majority, once all members that it can reach follow it; otherwise null. */
+  /**
+   * Returns the leader of a majority if all members that it can reach follow it; otherwise null.
+   */
   private @Nullable StoreMember findLeader() {
     for (StoreMember member : members) {
       Leadership own = member.leadership();

@@ -21,10 +21,10 @@ public final class EventQueue {
   /** How many of the last events are kept for the report of a failure. */
   private static final int TRACED = 200;
 
-  /** Not zero, so that code that treats zero as a special value fails. */
+  /** The origin is not zero, so that code that treats zero as a special value fails. */
   private static final long ORIGIN_NANOS = 1_000_000_000;
 
-  /** Below this size cancelled events are not removed. */
+  /** The heap size below which cancelled events are not removed. */
   private static final int SWEPT_FROM = 256;
 
   /** An event that has not happened yet. */
@@ -78,7 +78,7 @@ public final class EventQueue {
     return nowNanos + elapsedNanos;
   }
 
-  /** The time at which the running event began, from which on its effects are visible. */
+  /** The time at which the running event began. Its effects are visible from that time on. */
   public long eventTime() {
     return nowNanos;
   }

@@ -15,10 +15,10 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Files in memory that know which content is durable. There are two kinds of power failures: {@link
- * #afterPowerCut} loses everything that was not synced, which users of the contract must expect;
- * {@link #powerCut} keeps any of the unsynced sectors and any prefix of the unsynced directory
- * changes. A process exit alone loses nothing.
+ * An in-memory disk that tracks which content is durable. There are two kinds of power failures:
+ * {@link #afterPowerCut} loses everything that was not synced, which users of the contract must
+ * expect; {@link #powerCut} keeps any of the unsynced sectors and any prefix of the unsynced
+ * directory changes. A process exit alone loses nothing.
  */
 @ThreadSafe
 public final class VirtualDisk implements Disk {

@@ -13,7 +13,9 @@ import java.util.function.Predicate;
 /** An object store in memory whose failures a test controls. */
 @ThreadSafe
 public final class VirtualObjectStore implements ObjectStore {
-  /** Is called around each operation. It may let time pass, or make the operation fail. */
+  /**
+   * A hook that is called around each operation. It may advance time, or make the operation fail.
+   */
   @FunctionalInterface
   public interface Faults {
     /**
