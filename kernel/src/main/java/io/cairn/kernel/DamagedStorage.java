@@ -18,10 +18,10 @@ import java.util.function.Consumer;
  * Takes a member out of service after it has read a damaged record, if the cluster can do without
  * it.
  *
- * <p>If the other connected voters are a majority, or none is needed, the member stops as after any
- * failure of the engine: by an exception on a lane. Otherwise it keeps running to preserve the
- * majority, and only transfers leadership, so that clients of the other members are not served by
- * it.
+ * <p>The member stops if the other connected voters are a majority, or if no majority is needed. It
+ * stops through an exception on a lane, as after any failure of the engine. Otherwise it keeps
+ * running to preserve the majority, and only transfers leadership, so that clients of the other
+ * members are not served by it.
  */
 @ThreadSafe
 final class DamagedStorage implements Consumer<StorageException.Damaged> {

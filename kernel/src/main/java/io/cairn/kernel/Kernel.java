@@ -133,7 +133,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *     the kernel from now on
    * @param engines opens the next engine when a snapshot arrives from another member
    * @param consensus not started yet
-   * @param network connects to the other members, none of which can have sent a request yet
+   * @param network connects to the other members; it must not have delivered a request yet
    * @param access access control, not loaded yet
    * @param authenticator identifies callers while access control is on
    */
@@ -166,7 +166,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * Recovers the state of the engine, which may take as long as reading all of it.
    *
    * @throws io.cairn.spi.storage.StorageException if the engine fails or holds damaged records; the
-   *     caller owns the engine again then
+   *     engine then belongs to the caller again
    * @throws IllegalStateException if the engine has a layout that this version does not read
    */
   public static Kernel open(KernelOptions options, Parts parts, Environment environment) {
@@ -268,7 +268,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             memberStatus,
             callers,
             scheduler,
-            // It only adds jitter to timers, so it need not be unpredictable.
+            // This generator only adds jitter to timers, so it need not be unpredictable.
             environment.rng().split("watch"));
     this.auth = new AuthFacade(context, features, parts.access(), parts.authenticator());
     this.cluster = new ClusterFacade(context, replica.members, health, calls);
@@ -306,7 +306,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * Starts consensus, which recovers its log; entries may be applied before the call returns.
    *
    * @return completes, on a lane, when the cluster has applied this member's attributes, which
-   *     shows that it can serve
+   *     shows that the member can serve clients
    */
   public CompletionStage<Void> start() {
     startServices();

@@ -171,7 +171,10 @@ final class Replica implements AutoCloseable {
             journal);
   }
 
-  /** Starts to free the records that an earlier run left. Call it before consensus starts. */
+  /**
+   * Starts to free the records that an earlier run compacted but did not free. Call it before
+   * consensus starts.
+   */
   void start(AppliedCompaction.Witness witness) {
     compactor.start(machine, recoveredFloor, witness);
   }

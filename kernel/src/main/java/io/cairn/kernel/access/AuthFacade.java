@@ -60,7 +60,7 @@ public final class AuthFacade implements AuthService {
     this.access = access;
     this.authenticator = authenticator;
     this.log = new AuthLog(context.log());
-    // The value cache has a quarter of the heap, so this is 1/512 of the heap.
+    // The value cache has a quarter of the heap, so the queue gets 1/512 of the heap.
     this.loginQueue = new LoginQueue(context.options().memory().cacheBytes() / 128);
   }
 
@@ -136,7 +136,8 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * A refusal is checked again after a read barrier: access control may just have been disabled.
+   * Checks a refused caller again after a read barrier, because access control may just have been
+   * disabled.
    */
   @Override
   public CompletableFuture<?> authorizeLargeRequest(Caller caller) {
@@ -157,7 +158,7 @@ public final class AuthFacade implements AuthService {
         .administer(caller, _ -> CompletableFuture.completedFuture(new AuthResult.Done(header())));
   }
 
-  /** The responses of a distribution without access control. */
+  /** Responds to a request in a distribution that has no access control. */
   private CompletableFuture<AuthResult> withoutUsers(AuthRequest request) {
     return switch (request) {
       case AuthRequest.Status _ ->
@@ -260,8 +261,9 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Applying an entry does not check whether the administrator's token has been revoked. This
-   * member may not have applied the password change yet, so it passes a read barrier first.
+   * Proposes a change after a read barrier. Applying an entry does not check whether the
+   * administrator's token has been revoked. Without the barrier, this member might not yet have
+   * applied the password change that revoked the token.
    */
   private CompletableFuture<AuthResult> change(Caller caller, AuthRequest request) {
     return caller.token() == null || !users().enabled()

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class LoginQueue {
-  /** This is little compared with other traffic, and still permits thousands of logins a second. */
+  /**
+   * The most logins in flight. They add little to other traffic, and the limit still permits
+   * thousands of logins a second.
+   */
   static final int RUNNING_MAX = 16;
 
   /** The memory of a queued login, without its name and password. */

@@ -17,9 +17,9 @@ import java.util.function.ToLongFunction;
 
 /**
  * The smallest memory limits among the members. Every member has to apply what any member admits,
- * so the one with the least memory decides.
+ * so the member with the least memory decides.
  *
- * <p>The other members are asked every five seconds while this one receives writes. The last
+ * <p>The other members are asked every five seconds while this member receives writes. The last
  * response of a member counts until the member is removed, because it must be able to catch up
  * after an outage. A member that has never responded, such as one of an older release, is ignored.
  */

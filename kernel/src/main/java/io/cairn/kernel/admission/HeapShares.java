@@ -15,8 +15,8 @@ import io.cairn.spi.memory.ClientMemory;
 @ThreadSafe
 public final class HeapShares {
   /**
-   * The size of the replicated state is rounded down to a multiple of this fraction of the clients'
-   * limit.
+   * The size of the replicated state is rounded down to a multiple of the clients' limit divided by
+   * this number.
    */
   private static final int STEPS = 64;
 
@@ -35,7 +35,10 @@ public final class HeapShares {
     clients.onChange(this::resizeCache);
   }
 
-  /** Records the number of leases and the memory of users and roles. One thread at a time. */
+  /**
+   * Records the number of leases and the memory of users and roles. Only one thread may call it at
+   * a time.
+   */
   public void stateChanged(int leases, long accessBytes) {
     long bytes = (long) leases * MemoryAdmission.LEASE_BYTES + accessBytes;
     long rounded = bytes - bytes % (clientBytesMax / STEPS);

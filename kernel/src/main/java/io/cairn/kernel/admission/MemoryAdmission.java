@@ -24,9 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Refuses puts while the key index is at its limit, and grants while the leases are at theirs.
- * Deletions, revocations and compactions are never refused, and no alarm is raised: writes resume
- * as soon as there is memory again.
+ * Refuses puts while the key index is at its limit, and refuses lease grants while the number of
+ * leases is at its limit. Deletions, revocations and compactions are never refused, and no alarm is
+ * raised: writes resume as soon as there is memory again.
  *
  * <p>A compaction keeps the tombstones of its own revision. After "delete everything, then compact"
  * they would fill the index until the next compaction, which needs a newer revision, which needs a
@@ -196,7 +196,7 @@ public final class MemoryAdmission {
     private final String message;
     private final LongAdder count = new LongAdder();
 
-    // The thread that advances it writes the log line.
+    // The thread that advances this time writes the log line.
     private final AtomicLong loggedNanos =
         new AtomicLong(context.time().nanos() - LOG_INTERVAL_NANOS);
 

@@ -94,8 +94,8 @@ final class CommandExecution {
       }
       case Compaction(var compaction) -> {
         refuseWhileCorrupt();
-        // The member's own compactions have no identity; those of clients were checked before they
-        // were proposed.
+        // The member's own compactions have no identity. Clients' compactions were checked before
+        // they were proposed.
         if (!identity.equals(Identity.ANONYMOUS)) {
           refuse(Permissions.rejectionToAdminister(registries.access().view(), identity));
         }
@@ -192,8 +192,8 @@ final class CommandExecution {
   }
 
   /**
-   * A user that may attach a key to a lease could also revoke the lease, and so must be allowed to
-   * write its other keys.
+   * Checks the permission to attach keys to leases. A user that attaches a key to a lease could
+   * also revoke the lease, and so must be allowed to write the lease's other keys.
    */
   private void refuseToAttach(AccessView access, Identity identity, Operation operation) {
     switch (operation) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A piece delays applying for a fraction of a millisecond. On an idle member there is no pause
  * between pieces. While writes arrive, records are freed 25% faster than they are written, and no
- * faster: freeing a record costs the engine about a tenth of what a put costs the whole member, so
- * a higher rate would slow writes, and this one suffices even if every write is followed by a
+ * faster. Freeing a record costs the engine about a tenth of what a put costs the whole member, so
+ * a higher rate would slow writes. This rate suffices even if every write is followed by a
  * compaction. While a client waits for a physical compaction, records are freed at least as fast as
  * in etcd, and records that stay are skipped quickly. When the engine falls behind, compaction
  * waits for it.
@@ -46,7 +46,8 @@ public final class Compactor {
   private static final long FREED_PER_PAUSE_MIN = 50;
 
   /**
-   * The minimum while a client waits: 100 000 per second, etcd's rate with its default settings.
+   * The least number of records freed per pause while a client waits: 100 000 per second, etcd's
+   * rate with its default settings.
    */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
 
@@ -93,7 +94,8 @@ public final class Compactor {
   private int quietPauses;
 
   /**
-   * How many records may be freed now; negative after a larger piece, until pauses make up for it.
+   * How many records may be freed now. It is negative after a piece has freed too many, until later
+   * pauses have paid off the excess.
    */
   private long allowance;
 
@@ -128,8 +130,8 @@ public final class Compactor {
   /**
    * Starts to compact {@code machine}, first up to the compact revision of the previous run.
    *
-   * @param witness is notified of each compaction that is applied from now on, except for those
-   *     that a later one supersedes first
+   * @param witness is notified of each compaction that is applied from now on, unless a later
+   *     compaction supersedes it first
    */
   public void start(
       ReplicatedState machine, long recoveredFloor, AppliedCompaction.Witness witness) {
@@ -140,7 +142,7 @@ public final class Compactor {
     raise(recoveredFloor, null);
   }
 
-  /** The compact revision has been raised. */
+  /** Called when the compact revision has been raised. */
   void raise(AppliedCompaction compaction) {
     raise(compaction.revision(), compaction);
   }
@@ -297,9 +299,9 @@ public final class Compactor {
   }
 
   /**
-   * Whether nothing has been written for a while; otherwise adds to the records that may be freed.
-   * A single pause without writes proves little, because on a busy machine the writers may just be
-   * waiting for a CPU.
+   * Returns whether nothing has been written for a while. If there were recent writes, it raises
+   * the number of records that may be freed. A single pause without writes proves little, because
+   * on a busy machine the writers may just be waiting for a CPU.
    */
   private boolean isAlone(ReplicatedState state, long freedMin) {
     long revision = state.revision();

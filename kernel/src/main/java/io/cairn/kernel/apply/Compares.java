@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the comparisons of transactions on the newest state of an index. Only values are
- * compared in the stored records; the index has everything else.
+ * Evaluates the comparisons of transactions on the newest state of an index. Only comparisons of
+ * values read the stored records; the index has everything else.
  */
 @OnLane("owner")
 public final class Compares {
@@ -53,7 +53,7 @@ public final class Compares {
 
   private boolean holds(Compare compare) {
     if (compare.range().isSingle() && isInRecordOfKey(compare.target())) {
-      // Almost every transaction has such a comparison, and needs no cursor for it.
+      // Almost every transaction has such a comparison of a single key, which needs no cursor.
       KeyRecord key = index.get(compare.range().key(), IndexReader.LATEST);
       return key == null
           ? holdsForNothing(compare)
@@ -75,7 +75,10 @@ public final class Compares {
     return true;
   }
 
-  /** The value of a missing key satisfies no comparison; each of its numbers is 0. */
+  /**
+   * Evaluates a comparison for a missing key. A comparison of the value fails; the key's revisions,
+   * version and lease count as 0.
+   */
   private static boolean holdsForNothing(Compare compare) {
     return switch (compare.target()) {
       case VALUE -> false;

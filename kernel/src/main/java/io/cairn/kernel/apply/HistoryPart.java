@@ -34,7 +34,7 @@ final class HistoryPart {
   /**
    * Covers the revisions from {@code from}, inclusive, to {@code to}, exclusive.
    *
-   * @param partition the number of the loader's partition that takes them
+   * @param partition the number of the loader's partition that receives these revisions
    */
   HistoryPart(long from, long to, IndexLoader loader, int partition) {
     this.next = RevisionKey.firstOf(from);

@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * The key space as it is being written: one entry at a time between {@link #begin} and {@link
  * #end}, all of whose changes share one revision.
  *
- * <p>The changes of an entry are the same on every member. The reads for its response, ranges and
- * previous values of deleted keys, are made only on the member whose client waits for the response,
- * and only within the memory limit: otherwise a single transaction with large reads could crash all
- * members, and again at each restart.
+ * <p>The changes of an entry are the same on every member. The reads for its response (ranges, and
+ * the previous values of deleted keys) are made only on the member whose client waits for the
+ * response, and only within the memory limit. Otherwise a single transaction with large reads could
+ * crash all members, and again at each restart.
  */
 @OnLane("apply")
 public final class KeySpace {
@@ -83,7 +83,10 @@ public final class KeySpace {
   // The sub revision of the next change; 0 while the entry has changed nothing.
   private int nextSub;
 
-  /** The memory for the response of the entry; null if no client waits for it, or none is left. */
+  /**
+   * The memory for the response of the entry; null if no client waits for it, or the memory is
+   * exhausted.
+   */
   private @Nullable AnswerRoom room;
 
   private boolean complete = true;
@@ -166,7 +169,8 @@ public final class KeySpace {
    */
   boolean end() {
     if (flushedAhead) {
-      // Readers look for the whole revision in the engine as soon as a part has left memory.
+      // Readers look for the whole revision in the engine as soon as any of its records has left
+      // memory.
       flush.flushAhead(recent.unpublished());
       flushedAhead = false;
     }
@@ -218,7 +222,7 @@ public final class KeySpace {
     @Nullable Bytes previous = null;
     if ((put.prevKv() && room != null) || put.ignoreValue() || put.ignoreLease()) {
       previous = current(key);
-      // The transaction has deleted the key before, so there is no value or lease to keep. etcd
+      // The transaction has already deleted the key, so there is no value or lease to keep. etcd
       // refuses most such transactions, and crashes on the others; here the value is empty and
       // there is no lease.
       if (previous != null) {
@@ -280,7 +284,8 @@ public final class KeySpace {
           InvariantViolation.check(delete(key), "a key that was found can be deleted");
         }
         deleted += keys.size();
-        // The last key has been deleted, so the scan does not find it again.
+        // The last key of this batch has been deleted, so the next scan can start there without
+        // finding it again.
         keys = firstKeys(new KeyRange(keys.getLast(), range.end()));
       }
     }
@@ -288,9 +293,9 @@ public final class KeySpace {
   }
 
   /**
-   * The first keys of a range that is to be deleted. A change invalidates the cursor, so keys are
-   * collected first: some at a time, because every member executes this, and a range may have more
-   * keys than fit into the heap.
+   * The first keys of a range that is to be deleted. A change invalidates the cursor, so the keys
+   * are collected first. They are collected in batches, because every member executes the deletion,
+   * and a range may have more keys than fit into the heap.
    */
   private List<Bytes> firstKeys(KeyRange range) {
     List<Bytes> keys = new ArrayList<>();

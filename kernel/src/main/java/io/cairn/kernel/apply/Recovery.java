@@ -85,10 +85,10 @@ public final class Recovery {
   }
 
   /**
-   * Reads some records while others are still written to the engine, so that {@link #run} has less
-   * to do. It may be used only without lanes, and only if records are written in order and never
-   * removed, so that nothing before {@code until} changes any more. In the end, no record may lie
-   * beyond the revision that the engine holds.
+   * Reads some records while others are still being written to the engine, so that {@link #run} has
+   * less to do. It may be used only without lanes, and only if records are written in order and
+   * never removed, so that nothing before {@code until} changes any more. In the end, no record may
+   * lie beyond the revision that the engine holds.
    *
    * @param bytesMax the most bytes to read, but at least one record; the next call continues
    * @param witness the same witness as for {@link #run(BiConsumer)}
@@ -236,7 +236,7 @@ public final class Recovery {
     return done;
   }
 
-  /** Waits for all, even after a failure, because they use the view. */
+  /** Waits for all tasks, even after one has failed, because they use the view. */
   private static void await(List<CompletableFuture<Void>> running) {
     @Nullable RuntimeException failure = null;
     for (CompletableFuture<Void> part : running) {

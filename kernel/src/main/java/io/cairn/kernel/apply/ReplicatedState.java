@@ -52,8 +52,9 @@ import org.jspecify.annotations.Nullable;
  * The state machine: applies entries to the private key space and the registries, publishes the new
  * state, passes the changes to the flusher, and then completes the proposals.
  *
- * <p>The apply lane owns everything that it changes. Physical compaction, which trims the private
- * index between two batches, is the only other writer; a lock keeps the two apart ({@link #trim}).
+ * <p>The apply lane owns all data that this class changes. Physical compaction, which trims the
+ * private index between two batches, is the only other writer; a lock keeps the two apart
+ * ({@link #trim}).
  */
 @OnLane("apply")
 public final class ReplicatedState implements StateMachine {
@@ -295,8 +296,8 @@ public final class ReplicatedState implements StateMachine {
   /**
    * Trims a piece of the index and passes the deletions to the flusher. Not on the apply lane.
    *
-   * @return whether there is more to do, which is also the case after a snapshot was installed; if
-   *     there is not, the compact revision is recorded as compacted
+   * @return true if there is more to do, or if a snapshot was installed meanwhile; false if the
+   *     compaction is finished and has been recorded as such
    */
   synchronized boolean trim(IndexCompaction compaction, int records) {
     if (!isTrimming(compaction)) {
@@ -401,7 +402,7 @@ public final class ReplicatedState implements StateMachine {
 
   /**
    * Appends {@code rows} and drops earlier versions of them. Each grant rewrites its whole role, so
-   * a batch of grants would otherwise hold one copy of the role for each.
+   * a batch of grants would otherwise hold one copy of the role per grant.
    */
   private static void supersede(List<Mutation> mutations, List<Mutation> rows) {
     Set<Bytes> written = new TreeSet<>();

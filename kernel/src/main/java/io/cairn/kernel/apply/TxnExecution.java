@@ -78,8 +78,8 @@ final class TxnExecution {
   }
 
   /**
-   * Quirk of etcd: a negative revision does not mean the latest here; it is compared like any
-   * other.
+   * Checks a revision with a quirk of etcd: here a negative revision does not mean the latest
+   * revision, and is compared like any other number.
    */
   private void checkRevision(long revision) {
     if (revision > keys.revision()) {

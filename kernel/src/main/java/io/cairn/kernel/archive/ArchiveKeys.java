@@ -39,7 +39,10 @@ public final class ArchiveKeys {
       return id;
     }
 
-    /** Each object has its own AES key, so the number of objects does not wear out a key. */
+    /**
+     * Derives the AES key of one object. Each object has its own, so no AES key is overused however
+     * many objects there are.
+     */
     SecretKeySpec ofObject(String name) {
       return new SecretKeySpec(derive("object " + name), "AES");
     }
@@ -88,7 +91,10 @@ public final class ArchiveKeys {
     return new ArchiveKeys(keys, false);
   }
 
-  /** The same keys, for an archive that also has objects from before it was encrypted. */
+  /**
+   * Returns these keys for an archive that also has unencrypted objects from before encryption was
+   * enabled.
+   */
   public ArchiveKeys withUnencrypted() {
     return new ArchiveKeys(keys, true);
   }

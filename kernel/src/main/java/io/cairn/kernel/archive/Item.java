@@ -7,7 +7,7 @@ import io.cairn.spi.store.Bytes;
 
 /** An element of the content of an object. An item never spans two objects. */
 public sealed interface Item {
-  /** The first item of a delta: the name of the delta that its writer continued. */
+  /** The first item of a delta: the name of the delta that precedes it. */
   record Previous(String name) implements Item {}
 
   /** A record of the history of keys. */
@@ -16,7 +16,10 @@ public sealed interface Item {
   /** A change of the leases or of access control. It takes effect at the next {@link Reached}. */
   record RowChange(Mutation mutation) implements Item {}
 
-  /** The preceding items lead to {@code point}, at which the cluster was at {@code millis}. */
+  /**
+   * The preceding items lead to {@code point}, which the cluster had reached at the time
+   * {@code millis}.
+   */
   record Reached(Point point, long millis, long compactRevision) implements Item {}
 
   /** A part of a snapshot, as members send it to each other. */

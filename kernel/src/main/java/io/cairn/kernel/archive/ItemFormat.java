@@ -8,7 +8,10 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
 
-/** The encoding of items: a kind and its fields. Numbers are varints; bytes follow their length. */
+/**
+ * The encoding of items: a kind and its fields. Numbers are varints; byte strings are prefixed with
+ * their length.
+ */
 public final class ItemFormat {
   private static final int PREVIOUS = 1;
   private static final int KEY_CHANGE = 2;

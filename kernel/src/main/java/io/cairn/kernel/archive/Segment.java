@@ -14,7 +14,8 @@ import java.util.stream.LongStream;
  * name of the final object holds all components of this record, so a listing is enough to plan a
  * restore.
  *
- * @param from the point to which a delta applies; equal to {@code to} for a base and a start
+ * @param from the point to which a delta applies; equal to {@code to} for a base and for a start
+ *     marker
  * @param millis the time at which the cluster was at {@code to}
  * @param bytes the size of the content of all objects
  * @param parts the number of objects before the final one
@@ -90,12 +91,12 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
     }
   }
 
-  /** Formats an index as names begin with it, so that names sort by index. */
+  /** Formats an index as the prefix of a name, so that names sort by index. */
   public static String indexText(long index) {
     return padded(index, 19);
   }
 
-  /** Formats a time as names begin with it, so that names sort by time. */
+  /** Formats a time as the prefix of a name, so that names sort by time. */
   public static String timeText(long millis) {
     return padded(millis, 13);
   }

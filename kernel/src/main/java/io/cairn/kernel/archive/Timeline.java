@@ -61,7 +61,10 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
     return name + "/" + object;
   }
 
-  /** Lists the objects of {@code directory} whose names in it sort after {@code after}. */
+  /**
+   * Lists the objects of {@code directory} whose names, relative to that directory, sort after
+   * {@code after}.
+   */
   public void list(String directory, String after, Predicate<String> visitor) throws IOException {
     store.list(
         path(directory),
@@ -69,7 +72,10 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
         path -> visitor.test(path.substring(name.length() + 1)));
   }
 
-  /** Lists the segments of {@code directory} that end at {@code index} or later, by their end. */
+  /**
+   * Lists the segments of {@code directory} that end at {@code index} or later, ordered by their
+   * end.
+   */
   public void listSegments(String directory, long index, Predicate<Segment> visitor)
       throws IOException {
     list(

@@ -50,7 +50,10 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   /** The deltas hold everything that was applied before this time. */
   private long headMillis;
 
-  /** A base leads to the deltas from this index on; {@link Long#MAX_VALUE} if none is known. */
+  /**
+   * The index from which the deltas can be restored, because a base leads to them;
+   * {@link Long#MAX_VALUE} if no such base is known.
+   */
   private long basedIndex = Long.MAX_VALUE;
 
   /** The index at which the deltas began again after the last gap. */
@@ -70,7 +73,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
 
   @Override
   public synchronized List<Problem> problems() {
-    // Clients without a login may read a problem, so it does not quote the store's error.
+    // Clients without a login may read the health report, so it does not quote the object store's
+    // error.
     if (!failing.isEmpty()) {
       return List.of(
           new Problem(
@@ -102,7 +106,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * The deltas end at {@code point}, and hold everything that was applied before {@code millis}.
+   * Records that the deltas end at {@code point}, and hold everything that was applied before
+   * {@code millis}.
    */
   synchronized void shipped(Point point, long millis) {
     head = point;
@@ -123,7 +128,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * The archive has been listed, and {@code base} leads to the delta that ends at {@code point}.
+   * Records that a listing has found {@code base}, which leads to the delta that ends at
+   * {@code point}.
    */
   synchronized void based(Segment base, Point point) {
     baseMillis = base.millis();
@@ -133,7 +139,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     }
   }
 
-  /** The archive has been listed, and no base leads to the newest delta. */
+  /** Records that a listing has found no base that leads to the newest delta. */
   synchronized void unbased() {
     basedIndex = Long.MAX_VALUE;
   }

@@ -95,7 +95,7 @@ public final class Archiver {
   /** Finds the cluster's timeline and the end of its deltas, and then starts the uploads. */
   @OnLane("archive")
   private final class Term {
-    /** The number of entries before the applied one at which the search for the end begins. */
+    /** The search for the end of the deltas begins this many entries before the applied index. */
     private static final int SEARCH_ENTRIES = 1024;
 
     private final long number;

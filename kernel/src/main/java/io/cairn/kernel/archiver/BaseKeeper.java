@@ -37,7 +37,7 @@ final class BaseKeeper {
   /** The bytes that a restore could download in the time that it spends on one more request. */
   private static final long REQUEST_BYTES = 128 << 10;
 
-  /** Deltas of a lower cost never cause a base. */
+  /** While the cost of the deltas is below this value, it never triggers a new base. */
   private static final long COST_MIN = 1L << 30;
 
   private final ArchiveSources sources;
@@ -78,7 +78,7 @@ final class BaseKeeper {
     return Scale.bytes(COST_MIN) / 4;
   }
 
-  /** Considers a new base soon. Any thread may call it. */
+  /** Schedules a check of whether a new base is needed. Any thread may call it. */
   void wake() {
     lane.execute(() -> {
       if (upload == null) {
@@ -87,7 +87,10 @@ final class BaseKeeper {
     });
   }
 
-  /** Stops, and leaves an unfinished base to a later retention. Any thread may call it. */
+  /**
+   * Stops. The parts of an unfinished base are deleted by a later retention pass. Any thread may
+   * call it.
+   */
   void end() {
     worker.end();
     lane.execute(() -> {
@@ -102,7 +105,7 @@ final class BaseKeeper {
     List<Segment> bases = new ArrayList<>();
     timeline.listSegments(Segment.BASES, 0, bases::add);
     status.verified(timeline.verifiedMillis());
-    // Of two bases at one index, the names put the later one last.
+    // If two bases have the same index, the later base sorts last by name.
     Optional<String> reason =
         bases.isEmpty()
             ? Optional.of("the timeline has no base")
@@ -196,7 +199,10 @@ final class BaseKeeper {
     worker.after(0, this::survey);
   }
 
-  /** Returns whether more objects have expired. A failure waits for the next survey. */
+  /**
+   * Deletes some expired objects, and returns whether more may remain. After a failure, the next
+   * survey tries again.
+   */
   private boolean expire(List<Segment> bases) {
     if (options.retentionMillis() == 0) {
       return false;

@@ -83,7 +83,7 @@ final class BaseUpload implements AutoCloseable {
         && sources.context().time().nanos() - progressNanos < Scale.nanos(RETRY_NANOS_MAX);
   }
 
-  /** Gives the base up because of {@code failure}, and tries to free the space of its parts. */
+  /** Abandons the base because of {@code failure}, and tries to free the space of its parts. */
   void abandon(Exception failure) {
     close();
     try {

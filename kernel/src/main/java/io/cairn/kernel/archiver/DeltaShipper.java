@@ -49,7 +49,7 @@ final class DeltaShipper {
 
   private @Nullable Segment head;
 
-  /** The cost of the deltas since the bases were last considered. */
+  /** The cost of the deltas since the last check of whether a new base is needed. */
   private long cost = BaseKeeper.costBetweenSurveys();
 
   /**
@@ -173,7 +173,10 @@ final class DeltaShipper {
         : out.finish(Segment.Kind.CHANGES, last.to(), reached.point(), reached.millis());
   }
 
-  /** Replaces the leases and users by those of the engine, and adds the records up to its point. */
+  /**
+   * Uploads a jump: a delta with all leases and users of the engine, and with the records up to the
+   * engine's applied index.
+   */
   private @Nullable Segment jump(Segment last) throws IOException {
     long millis = Math.max(sources.wallMillis(), last.millis());
     StoredNumbers stored;

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Copies consecutive records into a delta, from the recent log if it still has them and otherwise
- * from the engine. It holds compaction back, for a bounded time, until the records are archived. No
+ * from the engine. It delays compaction, for a bounded time, until the records are archived. No
  * view is open during an upload.
  */
 @OnLane("archive")
@@ -30,7 +30,10 @@ final class RecordFeed implements AutoCloseable {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
   private static final long HELD_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
 
-  /** The bound while a client waits for a compaction, or the store is close to its quota. */
+  /**
+   * The longest delay of compaction while a client waits for a compaction, or while the store is
+   * close to its quota.
+   */
   private static final long URGENT_HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
   /** The value of {@link #sub} after the last record of a revision. */
@@ -49,7 +52,7 @@ final class RecordFeed implements AutoCloseable {
   private final ArchiveSources sources;
   private RevisionPins.Pin pin;
 
-  /** The store whose records the pin protects. An installed snapshot has another one. */
+  /** The store whose records the pin protects. Installing a snapshot replaces the store. */
   private StateStore pinnedStore;
 
   // Written by the archive lane, and read by the compaction lane through the pin.

@@ -19,8 +19,8 @@ final class Retention {
   private static final int DELETIONS_MAX = 2000;
 
   /**
-   * A part without a final object is deleted once its upload began this long before those of all
-   * remaining bases. The margin covers slow uploads and clocks that differ between members.
+   * A part without a final object is deleted if its upload began at least this long before the
+   * uploads of all remaining bases. The margin covers slow uploads and clock skew between members.
    */
   private static final long ORPHAN_MILLIS = TimeUnit.DAYS.toMillis(1);
 

@@ -75,7 +75,8 @@ final class BucketTree {
   }
 
   private void writeLeaf() {
-    // Copy the key: it is kept for long, and an engine's key can be a slice of a large array.
+    // Copy the key: it is kept for a long time, and an engine's key can be a slice of a large
+    // array.
     Child leaf = new Child(keys.getFirst().compact(), nextPage);
     nextPage += Pages.writeLeaf(out, nextPage, keys, values);
     keys.clear();

@@ -16,7 +16,8 @@ final class ChunkAssembler implements PageOutput {
   static final int CHUNK_BYTES = 32 * 1024;
 
   private final MessageDigest digest = sha256();
-  // Filled by one step of the writer and drained before the next: at most a step and a record.
+  // Filled by one step of the writer and drained before the next: it holds at most one step's
+  // output plus one record.
   private final ArrayDeque<Bytes> ready = new ArrayDeque<>();
   private byte[] filling = new byte[CHUNK_BYTES];
   private int filled;

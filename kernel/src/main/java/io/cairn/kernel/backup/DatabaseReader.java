@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 public final class DatabaseReader {
   /**
    * The size of the digest at the end of a saved snapshot. The digest is detected from the file
-   * size, because databases are multiples of 512 bytes.
+   * size, because the size of a database is a multiple of 512 bytes.
    */
   private static final int DIGEST_BYTES = 32;
 
@@ -173,11 +173,11 @@ public final class DatabaseReader {
     return found;
   }
 
-  /** The valid meta page of the later transaction. */
+  /** Returns the valid meta page with the higher transaction number. */
   private static Pages.Meta newest(DatabaseBytes file, long content) throws IOException {
     List<Pages.Meta> valid = new ArrayList<>();
-    // The second meta page is one page after the first. Only the first has the page size, so try
-    // all sizes.
+    // The second meta page is one page after the first. The page size is unknown if the first is
+    // invalid, so try all sizes.
     for (long at = 0; at <= PAGE_BYTES_MAX; at = Math.max(PAGE_BYTES_MIN, at * 2)) {
       if (at + Pages.HEADER_BYTES + Pages.META_BYTES <= content) {
         ByteBuffer page = read(file, at, Pages.HEADER_BYTES + Pages.META_BYTES);

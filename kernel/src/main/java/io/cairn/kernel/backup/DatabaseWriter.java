@@ -27,7 +27,7 @@ final class DatabaseWriter implements AutoCloseable {
   private @Nullable BucketTree tree;
   private @Nullable Cursor entries;
 
-  /** Will write {@code sources}, whose names ascend, to {@code out}. */
+  /** Creates a writer that writes {@code sources}, whose names ascend, to {@code out}. */
   DatabaseWriter(List<BucketSource> sources, PageOutput out) {
     this.sources = sources;
     this.out = out;

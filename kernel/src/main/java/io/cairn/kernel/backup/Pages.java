@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pages of a bbolt database, version 2; all numbers are little endian.
  *
- * <p>A page is 4096 bytes, or a multiple for one that does not fit ("overflow" counts the
- * additional ones). It begins with its number (8 bytes), its type (2), how many elements it has (2)
- * and the overflow (4). Pages 0 and 1 are meta pages; the valid one with the higher transaction
+ * <p>A page is 4096 bytes, or a multiple of that if its content does not fit ("overflow" counts the
+ * additional pages). It begins with its number (8 bytes), its type (2), how many elements it has
+ * (2) and the overflow (4). Pages 0 and 1 are meta pages; the valid one with the higher transaction
  * number counts. A leaf has one element of 16 bytes per entry (flags, offset from the element to
  * the key, length of key, length of value; 4 bytes each), then keys and values. A branch has one
  * element of 16 bytes per child (offset of the key, length of key, 4 bytes each; page number, 8),
  * then the keys, each the first of its child.
  *
- * <p>The entries of the root are the buckets, marked by flag 1: name to page number of the bucket's
- * own root and a sequence number (8 bytes each). A bucket whose root is 0 has its page inline,
- * after these 16 bytes.
+ * <p>The entries of the root are the buckets, marked by flag 1. Each maps the bucket's name to the
+ * page number of the bucket's own root and a sequence number (8 bytes each). A bucket whose root is
+ * 0 has its page inline, after these 16 bytes.
  */
 final class Pages {
   static final int PAGE_BYTES = 4096;

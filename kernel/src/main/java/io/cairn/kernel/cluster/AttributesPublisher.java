@@ -18,11 +18,14 @@ import java.util.function.Supplier;
 
 /**
  * Publishes this member's name, client URLs and version to the cluster, through the log. Retries
- * until that has been applied.
+ * until the entry has been applied.
  */
 @ThreadSafe
 public final class AttributesPublisher {
-  /** A failed proposal has usually waited for the request timeout already, so this is short. */
+  /**
+   * The delay before a retry. It is short, because a failed proposal has usually waited for the
+   * request timeout already.
+   */
   private static final long RETRY_NANOS = 500_000_000;
 
   private final Command.MemberAttributes attributes;

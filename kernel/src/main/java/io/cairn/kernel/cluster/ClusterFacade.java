@@ -31,7 +31,10 @@ public final class ClusterFacade implements ClusterService {
   /** The time for a leader to apply its committed entries before a promotion. */
   private static final long APPLY_WAIT_NANOS = 1_000_000_000;
 
-  /** Every member keeps all others in memory, with connections and queues for each. */
+  /**
+   * The most members of a cluster. Every member keeps all others in memory, with connections and
+   * queues for each.
+   */
   static final int MEMBERS_MAX = 128;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -130,7 +133,7 @@ public final class ClusterFacade implements ClusterService {
         caller,
         () -> {
           List<String> urls = PeerUrls.parse(peerUrls).orElse(null);
-          // etcd accepts anything here, and other members crash on it.
+          // etcd accepts any URL here, and other members then crash on a malformed URL.
           return urls == null
               ? StoreFutures.refused(new Reason.BadMemberUrls())
               : change(caller, MemberChange.update(id, urls), null);
@@ -142,7 +145,7 @@ public final class ClusterFacade implements ClusterService {
     return administer(caller, () -> leaderForwarder.run(caller, new Promoting(caller, id)));
   }
 
-  /** Serves a request that another member forwards to this one as the leader. */
+  /** Serves a request that another member forwards to this member, the leader. */
   public CompletionStage<PeerAnswer> answer(PeerRequest.Promote request) {
     return leads()
         ? promoteHere(Caller.LOCAL, request.member())

@@ -38,8 +38,9 @@ public final class MemberIds {
 
   /**
    * The id of a restored cluster with the founding members {@code memberIds} and content with that
-   * digest. Unlike etcd's, the id depends on the content. So members with different or no content
-   * refuse each other, and so do members of the cluster that the content comes from.
+   * digest. Unlike etcd's, the id depends on the content. So a restored member refuses peers with
+   * different content or no content, and also the members of the cluster that the content comes
+   * from.
    */
   public static long ofRestoredCluster(List<Long> memberIds, Bytes contentDigest) {
     ByteBuffer ids = ByteBuffer.allocate(memberIds.size() * Long.BYTES + contentDigest.length());

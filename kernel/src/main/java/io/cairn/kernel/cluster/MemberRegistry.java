@@ -133,7 +133,8 @@ public final class MemberRegistry {
   /**
    * Applies a configuration entry.
    *
-   * @return null if the change takes effect, else the reason why not; the same on every member
+   * @return null if the change takes effect, otherwise the reason for the refusal; every member
+   *     gets the same result
    */
   public @Nullable Reason apply(ConfigurationChange entry, List<Mutation> batch) {
     MemberChange change = MemberChange.decode(entry);
@@ -223,9 +224,9 @@ public final class MemberRegistry {
   }
 
   /**
-   * Raises the level of the cluster; a lower one is ignored.
+   * Raises the level of the cluster; a lower level is ignored.
    *
-   * @throws IllegalStateException if this release does not know it
+   * @throws IllegalStateException if this release does not know the level
    */
   public void raiseLevel(int level, List<Mutation> batch) {
     requireKnown(level);

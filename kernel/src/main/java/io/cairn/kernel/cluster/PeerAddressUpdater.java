@@ -7,8 +7,8 @@ import io.cairn.spi.store.Member;
 import java.util.List;
 
 /**
- * Passes the peer URLs of the other members to the network: from the registry, or, while that is
- * empty, from the list that this member got when it joined.
+ * Passes the peer URLs of the other members to the network. The URLs come from the registry or,
+ * while the registry is empty, from the list that this member got when it joined.
  */
 @OnLane("apply")
 public final class PeerAddressUpdater implements MemberRegistry.Listener {

@@ -12,14 +12,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Detects that this member has been removed from its cluster: by applying its own removal, or by
- * asking the other members if they removed it while it was down and refuse its connections.
+ * Detects that this member has been removed from its cluster. Normally the member applies its own
+ * removal. If it was removed while it was down, the other members refuse its connections, so it
+ * asks them.
  */
 @ThreadSafe
 public final class RemovalDetector implements MemberRegistry.Listener {
   /**
-   * How long a member keeps running after applying its removal, so that the others learn that it
-   * did.
+   * How long a member keeps running after applying its removal, so that the other members learn
+   * that it has applied the entry.
    */
   private static final long LINGER_NANOS = 1_000_000_000;
 
@@ -86,9 +87,9 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   }
 
   /**
-   * Stops this member once another one leads or has applied the removal. Until then the others may
-   * need this member's vote, because members that have not applied the removal still count it as a
-   * voter.
+   * Stops this member once another member leads or has applied the removal. Until then the others
+   * may need this member's vote, because members that have not applied the removal still count it
+   * as a voter.
    */
   private void leaveOnceReplaced() {
     if (stopped || departed.isDone()) {

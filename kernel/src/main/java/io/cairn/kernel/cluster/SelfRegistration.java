@@ -45,7 +45,7 @@ final class SelfRegistration {
     this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
   }
 
-  /** Completes when the membership has this member with its peer URLs. */
+  /** Completes when the membership includes this member with its peer URLs. */
   @OnLane("any")
   CompletableFuture<Void> start() {
     context.background().execute(this::register);
@@ -84,7 +84,10 @@ final class SelfRegistration {
     }
   }
 
-  /** A member that has one of this member's peer URLs, or that must make room in a full cluster. */
+  /**
+   * A member that has one of this member's peer URLs, or that must be removed because the cluster
+   * is full.
+   */
   private Optional<Member> findRival(Membership now) {
     List<Member> others = now.members().stream().filter(member -> member.id() != self).toList();
     boolean isFull = others.size() >= ClusterFacade.MEMBERS_MAX;
@@ -146,7 +149,10 @@ final class SelfRegistration {
     return context.consensus().silentNanos(member.id());
   }
 
-  /** A failure is a lost race with another member, or an outage that the engine reports. */
+  /**
+   * Runs {@code next} after {@code step}. A step fails only if it lost a race with another member,
+   * or in an outage that the engine reports.
+   */
   private void then(CompletableFuture<?> step, Runnable next, Runnable retry) {
     var _ =
         step.whenComplete((_, failure) ->

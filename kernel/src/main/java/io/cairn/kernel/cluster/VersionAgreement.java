@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * While this member leads, agrees on versions: sets the API version of the cluster if it has none
- * yet, and raises the feature level once every member has published that it knows the next one.
+ * yet, and raises the feature level once every member has published that it knows the next level.
  */
 @ThreadSafe
 public final class VersionAgreement {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of commands about users and roles, with etcd's field numbers. A hash or fingerprint
- * has a separate field, and never uses the password field.
+ * is stored in a separate field, never in the password field.
  */
 final class AuthBodies {
   private static final int ENABLE = 1000;
@@ -86,7 +86,10 @@ final class AuthBodies {
     }
   }
 
-  /** The fields of the message from 1 on; null for those that are not set. */
+  /**
+   * The fields of the message in order, starting with field 1; an element is null if its field is
+   * not set.
+   */
   private static @Nullable Bytes[] fields(AuthRequest request) {
     return switch (request) {
       case AuthRequest.Enable _, AuthRequest.Disable _ -> of();

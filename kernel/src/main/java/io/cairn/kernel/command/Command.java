@@ -54,7 +54,7 @@ public sealed interface Command<R> {
    */
   record LeaseRevoke(long id, long decidedInTerm, long grantIndex)
       implements Command<HeaderResult> {
-    /** A client's request. */
+    /** Creates a revoke that a client has requested. */
     public static LeaseRevoke asked(long id) {
       return new LeaseRevoke(id, 0, 0);
     }

@@ -4,8 +4,8 @@ package io.cairn.kernel.command;
 /**
  * The version of the state machine's behaviour. Applying an entry depends on entry, state and this
  * level, never on the release that a member runs. A release that changes the behaviour adds a
- * level. The cluster switches to it by an entry, once every member has announced that it knows the
- * level, and never back.
+ * level. The cluster switches to the new level through a log entry, once every member has announced
+ * that it knows the level. It never switches back.
  */
 public final class FeatureLevel {
   /** The level of a new cluster. */

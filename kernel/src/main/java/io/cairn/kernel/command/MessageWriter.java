@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Writes protobuf fields into an array of exactly the computed size. Zero and empty fields are
- * omitted, in sizes as in the output, unless a method says otherwise.
+ * omitted, both from computed sizes and from the output, unless a method says otherwise.
  */
 final class MessageWriter {
   private static final int VARINT = 0;

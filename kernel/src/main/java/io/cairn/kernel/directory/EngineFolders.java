@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
  *   <tr><td>yes</td><td>yes</td><td>it is the member's state, and becomes the one in use</td></tr>
  * </table>
  *
- * <p>Engines with smaller numbers than the one in use are former ones and are removed, as are the
+ * <p>Engines with a smaller number than the engine in use are obsolete and are removed, as are the
  * remains of an {@link EngineSwap} that was not completed.
  *
  * <p><b>Threads.</b> {@link #open} at start; then as {@link EngineHome} says. The apply lane and
@@ -51,7 +51,8 @@ public final class EngineFolders implements EngineHome {
   private final Opener opener;
   private final LongSupplier recorded;
 
-  // Passed from the snapshot lane to the apply lane and back with the snapshot that is installed.
+  // Passed between the snapshot lane and the apply lane together with the snapshot that is
+  // installed.
   private volatile long current;
   private volatile long next;
 

@@ -7,14 +7,17 @@ import io.cairn.spi.storage.StorageEngine;
 /**
  * The engines of a member: the one in use, and the next one while a snapshot is being received.
  *
- * <p><b>Threads.</b> One at a time: the snapshot lane, or one that cleans up between two transfers;
- * {@link #switchToNext} is called on the apply lane, and its result on any lane that may block.
- * <b>Blocking.</b> Every method may wait for the disk. <b>Failure.</b> {@link
- * io.cairn.spi.storage.StorageException}.
+ * <p><b>Threads.</b> One at a time: the snapshot lane, or a lane that cleans up between two
+ * transfers. {@link #switchToNext} is called on the apply lane; the action that it returns may run
+ * on any lane that may block. <b>Blocking.</b> Every method may wait for the disk. <b>Failure.</b>
+ * {@link io.cairn.spi.storage.StorageException}.
  */
 @OnLane("snapshot")
 public interface EngineHome {
-  /** Whether there is a next engine: the remains of an earlier transfer, or one in use. */
+  /**
+   * Whether there is a next engine: the remains of an earlier transfer, or the engine of a running
+   * transfer.
+   */
   boolean hasNext();
 
   /** Opens the next engine: the remains of an earlier transfer, or an empty one. */
@@ -36,8 +39,8 @@ public interface EngineHome {
   /**
    * Puts the next engine, which is complete, in use; durable when this returns.
    *
-   * @return an action that removes the former engine, to be run after that is closed, on any lane
-   *     that may block
+   * @return an action that removes the former engine, to be run after that engine is closed, on any
+   *     lane that may block
    */
   @OnLane("apply")
   Runnable switchToNext();

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the engine of a stopped member by one of another backend.
+ * Replaces the engine of a stopped member with an engine of another backend.
  *
  * <p>The new engine is built in the next directory, and put in use by these steps, each durable
  * before the next begins:
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *   <caption>The state after a crash between two steps</caption>
  *   <tr><th>step</th><th>after a crash that follows it</th></tr>
  *   <tr><td>{@code engine-<n>.migrating} is written, then the directory is created and filled</td>
- *       <td>the old engine is in use; the next start and the next exchange remove the directory</td></tr>
+ *       <td>the old engine is in use; the next start or swap removes the directory</td></tr>
  *   <tr><td>CURRENT names the new engine and its backend</td>
- *       <td>the directory belongs to the new backend; the next start or exchange completes the steps</td></tr>
+ *       <td>the directory belongs to the new backend; the next start or swap completes the steps</td></tr>
  *   <tr><td>FORMAT names the new backend</td><td>as in the previous row</td></tr>
  *   <tr><td>CURRENT names the new engine alone</td><td>as in the previous row</td></tr>
  *   <tr><td>the old engine and {@code .migrating} are removed</td><td>nothing is left</td></tr>
@@ -45,9 +45,9 @@ public final class EngineSwap {
   }
 
   /**
-   * Completes an exchange whose new engine is in use already.
+   * Completes a swap whose new engine is in use already.
    *
-   * @return that engine's backend; null if there is no such exchange
+   * @return that engine's backend; null if there is no such swap
    */
   public @Nullable String resume() throws IOException {
     EngineListing.Current current = listing.readCurrent();

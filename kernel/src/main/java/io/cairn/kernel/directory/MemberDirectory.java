@@ -128,7 +128,8 @@ public final class MemberDirectory {
   }
 
   /**
-   * Runs before anything is written, so that a full disk does not keep the member from starting.
+   * Frees disk space before anything is written, so that a full disk does not keep the member from
+   * starting.
    */
   private void makeRoom() throws IOException {
     if (listing.hasCurrent() && disk.freeBytes() < FREE_BYTES_MIN) {
@@ -145,8 +146,8 @@ public final class MemberDirectory {
   }
 
   /**
-   * Removes everything of a member on which nothing depends; {@link #create} may follow. The
-   * identity is removed last, so that an interrupted call can be repeated.
+   * Removes all files of a member whose directory nothing depends on; {@link #create} may follow.
+   * The identity is removed last, so that an interrupted call can be repeated.
    */
   public void forget() throws IOException {
     for (String name : disk.list(MEMBER)) {
@@ -168,7 +169,7 @@ public final class MemberDirectory {
     settleCurrent();
   }
 
-  /** Removes the backend from CURRENT once FORMAT names the same one. */
+  /** Removes the backend from CURRENT once FORMAT names the same backend. */
   private void settleCurrent() throws IOException {
     if (listing.hasCurrent()) {
       EngineListing.Current current = listing.readCurrent();

@@ -32,7 +32,10 @@ public final class SmallFile {
 
   private SmallFile() {}
 
-  /** The text of a file; fails with {@link TooLarge} if it is not small. */
+  /**
+   * Returns the content of a file as a string; fails with {@link TooLarge} if the file is too
+   * large.
+   */
   public static String read(Disk disk, String path) throws IOException {
     try (DiskFile file = disk.open(path)) {
       long size = file.size();

@@ -27,7 +27,10 @@ final class ChangedRevisions {
     this.stepsMax = stepsMax;
   }
 
-  /** The revisions, ascending, each once; null if it gave up. */
+  /**
+   * Returns the revisions in ascending order, without duplicates; null if there are too many keys
+   * and records.
+   */
   long @Nullable [] of(IndexCursor keys) {
     while (keys.nextRow()) {
       if (++steps > stepsMax || !addChanges(keys.newestChange(), keys.history())) {

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * version of a key, a deletion, and a record whose numbers do not fit into a slot is a
  * <em>waypoint</em> of two slots, or of three if a number needs more than 32 bits.
  *
- * <p>A waypoint also links to the next older waypoint, its parent, and jumps to one much older. So
- * the record of a given revision is found in logarithmically many steps even if a key was changed a
- * million times: the jumps of a chain form the skew-binary numbers that E. W. Myers describes in
- * "An applicative random-access stack". A jump skips the two jumps below it when those have the
- * same level, and has the next level; otherwise it leads to the parent.
+ * <p>A waypoint also links to the next older waypoint, its parent, and has a jump link to a much
+ * older waypoint. So the record of a given revision is found in logarithmically many steps even if
+ * a key was changed a million times: the jumps of a chain form the skew-binary numbers that E. W.
+ * Myers describes in "An applicative random-access stack". If the two jumps below a new jump have
+ * the same level, the new jump skips both and has the next higher level. Otherwise it leads to the
+ * parent.
  */
 final class HistoryPages {
   /** The bits of an id that give the slot within its page. */
@@ -51,9 +52,9 @@ final class HistoryPages {
   private static final int AT_CREATE_HIGH = 36;
   private static final int AT_VERSION_HIGH = 40;
 
-  // The packed word has the record's slots (2 bits), a small field (8) and a large one (22). These
-  // are sub revision and version; for a waypoint, the level of its jump and the length of its
-  // chain.
+  // The packed word has the record's slots (2 bits), a small field (8) and a large one (22). The
+  // fields hold the sub revision and the version; in a waypoint, they hold the level of its jump
+  // and the length of its chain.
   private static final int SMALL_MAX = (1 << 8) - 1;
   private static final int LARGE_BITS = 22;
   private static final int LARGE_MAX = (1 << LARGE_BITS) - 1;
@@ -207,7 +208,9 @@ final class HistoryPages {
     return id != 0 && main(slab, id) > revision;
   }
 
-  /** Whether a chain has more than {@code records} records, or four million if that is less. */
+  /**
+   * Whether a chain has more than {@code records} records. The threshold is capped at four million.
+   */
   static boolean isLongerThan(PageSlab slab, int chain, int records) {
     int length = 0;
     int id = chain;

@@ -105,7 +105,7 @@ public final class IndexLoader {
       int leaf = leaves.link[i];
       PageMemory s = slab.memory(leaf);
       long b = PageSlab.base(leaf);
-      // Most stores have few leases, and most pages none.
+      // Most stores have few leases, and most pages have no leased keys.
       int rows = Page.leaseWidth(s, b) == 0 ? 0 : Page.count(s, b);
       for (int row = 0; row < rows; row++) {
         long lease = Page.lease(s, b, Page.row(s, b, row));
@@ -306,7 +306,7 @@ public final class IndexLoader {
      * Adds the next record.
      *
      * @param key its bytes are copied
-     * @param tombstone whether it is a deletion; if so, the remaining arguments are ignored
+     * @param tombstone whether the record is a deletion; if so, the remaining arguments are ignored
      * @param lease the lease that the key is attached to, 0 for none
      */
     public void add(

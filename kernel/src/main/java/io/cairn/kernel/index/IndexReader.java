@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the index in one state: a published one ({@link IndexView}) or that of the batch being
+ * Reads the index in one state: a published one ({@link IndexView}) or the state of the batch being
  * written ({@link IndexWriter}).
  *
  * <p>Every method takes the revision to read at; {@link #LATEST} reads the newest state without

@@ -7,7 +7,7 @@ package io.cairn.kernel.index;
  * @param page the root page
  * @param revision the newest revision in this state
  * @param alive the number of keys that exist in it
- * @param epoch which publication this is, counted from 1
+ * @param epoch the sequence number of this publication, starting at 1
  * @param leasedPage the root page of the keys attached to leases
  */
 public record IndexRoot(int page, long revision, long alive, long epoch, int leasedPage) {}

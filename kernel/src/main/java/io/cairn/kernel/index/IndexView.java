@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A published state of the index, pinned: its pages are not reused before it is closed.
  *
- * <p><b>Threads.</b> Any number may read at once; one of them closes it, after the others are done.
- * Keep views short: a view that stays open keeps every page that the writer has replaced since.
+ * <p><b>Threads.</b> Any number of threads may read at once; one of them closes the view, after the
+ * others are done. Keep views short: a view that stays open keeps every page that the writer has
+ * replaced since.
  */
 @ThreadSafe
 public final class IndexView implements IndexReader, AutoCloseable {

@@ -72,7 +72,7 @@ public final class IndexWriter implements IndexReader {
 
   /**
    * Records that {@code key} was put as change {@code sub} of revision {@code main}, and attaches
-   * it to {@code lease} instead of the one that it was attached to; 0 for none.
+   * it to {@code lease} instead of its previous lease. A {@code lease} of 0 means no lease.
    */
   public KeyRecord put(Bytes key, long main, int sub, long lease) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");

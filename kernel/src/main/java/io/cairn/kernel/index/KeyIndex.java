@@ -96,8 +96,8 @@ public final class KeyIndex implements AutoCloseable {
   /**
    * Pins {@code root}, a state that this index has published.
    *
-   * @return null if two or more states were published since, whose writer may have reused pages of
-   *     this one, or if the index is retired; the caller then takes a newer root
+   * @return null if the index is retired, or if two or more states were published since, so that
+   *     the writer may have reused pages of {@code root}; the caller then takes a newer root
    */
   public @Nullable IndexView tryView(IndexRoot root) {
     ReaderSlots.Block block = reclamation.readers().first();

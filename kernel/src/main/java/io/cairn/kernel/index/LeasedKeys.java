@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys attached to each lease: a second tree on the same pages as the first, whose keys begin
- * with the id of the lease (8 bytes), so that the keys of one lease are adjacent, in byte order.
+ * The keys attached to each lease: a second tree in the same page memory as the first. Its keys
+ * begin with the id of the lease (8 bytes), so that the keys of one lease are adjacent, in byte
+ * order.
  *
  * <p>A key is in this tree if and only if its row in the first tree names a lease. That row tells a
  * put or a deletion which attachment to replace.
@@ -69,8 +70,8 @@ final class LeasedKeys {
   }
 
   private void detach(Bytes entry) {
-    // Look it up first: take has already detached the keys of a revoked lease, and descending
-    // copies pages.
+    // Look the entry up first: take() has already detached the keys of a revoked lease, and
+    // descending would copy pages.
     if (Tree.get(slab, editor.root(), entry, IndexReader.LATEST) != null) {
       int i = find(descend(entry), entry);
       editor.remove(i, i + 1);

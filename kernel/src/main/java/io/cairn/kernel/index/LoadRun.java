@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Records that a bulk load has collected in revision order, and their sorting by key.
+ * Holds the records that a bulk load has collected in revision order, and sorts them by key.
  *
  * <p>Keys are sorted by their bytes from the left, eight at a time, after the common prefix. Each
  * group of eight is sorted as numbers by a radix sort, which is stable, so the records of one key
@@ -239,7 +239,10 @@ final class LoadRun {
     }
   }
 
-  /** Copies each digit to its place after all smaller and all earlier equal ones. */
+  /**
+   * Copies each digit to its sorted position: after all smaller digits, and after all equal digits
+   * that came earlier.
+   */
   private void distribute(int from, int to, int shift, int[] starts) {
     for (int i = from; i < to; i++) {
       int target = from + starts[(int) (digits[i] >>> shift & 0xff)]++;
@@ -275,8 +278,8 @@ final class LoadRun {
   }
 
   /**
-   * Sorts records that are each other's prefixes; stable. Equal keys need no moves, and the others
-   * have at most nine different lengths, so merging by length keeps this linear.
+   * Stably sorts records whose keys are prefixes of one another. Equal keys need no moves, and the
+   * others have at most nine different lengths, so merging by length keeps this linear.
    */
   private void sortByLength(int from, int to) {
     int shortest = Integer.MAX_VALUE;

@@ -8,8 +8,8 @@ import java.util.Arrays;
  * Compacts the history of one key that has too many records for one step.
  *
  * <p>The records that stay are copied into a new chain. Between two steps the writer may put
- * further records on top of the old one, so they are copied in rounds: each round copies the
- * records that were added during the previous one. When none were added, the key gets the new
+ * further records on top of the old chain. So the copying proceeds in rounds: each round copies the
+ * records that were added during the previous round. When none were added, the key gets the new
  * chain. Only after that are the old records released, and the dropped ones reported, oldest first.
  */
 @OnLane("apply")
@@ -56,7 +56,7 @@ final class LongChain {
   /** The next position in {@link #kept} or {@link #gone}. */
   private int at;
 
-  /** The newest record that is dropped together with all older ones, 0 if there is none. */
+  /** The newest record that is dropped together with all older records, 0 if there is none. */
   private int tail;
 
   private int copy;
@@ -82,8 +82,8 @@ final class LongChain {
     this.next = chain;
     this.phase = Phase.LIST;
     if (superseded) {
-      // Almost nothing stays. Copy it at once, because the newest record determines which others
-      // stay, and the writer may push that record onto the chain.
+      // Almost no records stay. Copy them at once, because the key's newest record determines which
+      // others stay, and the writer may push that record onto the chain.
       sortOlder(true);
       at = kept.size();
       while (phase != Phase.RELEASE) {
@@ -92,7 +92,10 @@ final class LongChain {
     }
   }
 
-  /** Whether a record stays; {@code found} if a newer one is at or below the compact revision. */
+  /**
+   * Whether a record stays. {@code found} says that a newer record is at or below the compact
+   * revision.
+   */
   static boolean stays(PageSlab slab, int id, long compactRevision, boolean found) {
     long main = HistoryPages.main(slab, id);
     boolean tombstone = HistoryPages.version(slab, id) == 0;

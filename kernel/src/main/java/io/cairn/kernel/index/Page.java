@@ -43,7 +43,10 @@ final class Page {
 
   static final int HEAD_MAX = 1000;
 
-  /** Below {@link #HEAD_MAX}, so that a key with a tail has at least four bytes in its page. */
+  /**
+   * The longest prefix of a page. It is below {@link #HEAD_MAX}, so that a key with a tail has at
+   * least four bytes in its page.
+   */
   static final int PREFIX_MAX = 512;
 
   /** The bytes of a row that belong to the key. */
@@ -143,7 +146,9 @@ final class Page {
     s.setShort(b + AT_ALIVE, (short) alive);
   }
 
-  /** The batch in which the page was written; it may be changed while that batch lasts. */
+  /**
+   * The batch in which the page was written; the page may be changed until that batch is published.
+   */
   static long epoch(PageMemory s, long b) {
     return s.getLong(b + AT_EPOCH);
   }

@@ -158,7 +158,7 @@ final class PageKeys {
     int rowLength = suffixLength(s, row);
     int common = Math.min(length, rowLength) - Page.START;
     if (common < 0) {
-      // The shorter one, padded with zeros, equals the start of the other, so it is a prefix.
+      // The shorter key, padded with zeros, equals the start of the longer key, so it is a prefix.
       return Integer.compare(length, rowLength);
     }
     long heap = b + (s.getShort(row + Page.AT_KEY_HEAP) & 0xffff);
@@ -191,7 +191,7 @@ final class PageKeys {
     return start;
   }
 
-  /** Compares {@code length} bytes of a key with as many of a page, unsigned. */
+  /** Compares {@code length} bytes of a key with the same number of bytes of a page, unsigned. */
   static int compare(byte[] key, int at, PageMemory s, long from, int length) {
     int i = 0;
     for (; i + Long.BYTES <= length; i += Long.BYTES) {

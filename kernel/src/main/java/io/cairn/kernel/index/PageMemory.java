@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
  *
  * <p>Numbers go through a buffer over the segment. The segment's own accessors are chains of method
  * handles, which are slow until the optimizing compiler has inlined them, and make each method that
- * reads a page expensive to compile. A new server pays for both with its first requests.
+ * reads a page expensive to compile. A new server pays both costs during its first requests.
  */
 final class PageMemory {
   private final MemorySegment segment;

@@ -184,7 +184,7 @@ final class PageRows {
     return differs < 0 ? n : differs;
   }
 
-  /** The first of the rows from {@code from} on whose key goes into the page. */
+  /** The first row, at or after {@code from}, whose key is stored in the page. */
   int firstKeyed(int from) {
     return inner ? from + 1 : from;
   }
@@ -257,7 +257,7 @@ final class PageRows {
    * Where to cut rows that do not fit into one page.
    *
    * <p>Keys often arrive in ascending order, so a row inserted last goes to the right alone and
-   * leaves a full page behind. A row inserted first that does not share the others' prefix goes to
+   * leaves the left page full. A row inserted first that does not share the others' prefix goes to
    * the left alone, since it would cost each of them a longer row. Otherwise both sides get about
    * the same number of bytes.
    */

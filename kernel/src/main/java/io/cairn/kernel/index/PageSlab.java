@@ -22,7 +22,10 @@ final class PageSlab implements AutoCloseable {
   private static final int PAGES_PER_CHUNK = 1 << CHUNK_BITS;
   private static final long CHUNK_BYTES = (long) PAGES_PER_CHUNK * Page.SIZE;
 
-  /** History links spend eight of their 32 bits on the slot within a page: 64 GiB. */
+  /**
+   * The most pages, 64 GiB in total. History links use eight of their 32 bits for the slot within a
+   * page.
+   */
   private static final int PAGES_MAX = 1 << (Integer.SIZE - HistoryPages.SLOT_BITS);
 
   private final Arena arena = Arena.ofShared();

@@ -6,7 +6,7 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which published states are being read: one padded slot per open view, holding its epoch.
+ * Tracks which published states are being read: one padded slot per open view, holding its epoch.
  *
  * <p>Readers claim a slot with a compare-and-set and clear it with a release store; the writer only
  * reads them. If all slots of a block are taken another block is appended, so a reader never waits.
@@ -52,7 +52,7 @@ final class ReaderSlots {
       return -1;
     }
 
-    /** Frees the slot; everything read before happens before the writer sees it free. */
+    /** Frees the slot. All earlier reads happen before the writer sees the slot as free. */
     void release(int slot) {
       SLOT.setRelease(slots, slot, 0L);
     }

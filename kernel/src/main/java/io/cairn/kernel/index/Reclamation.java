@@ -87,8 +87,8 @@ final class Reclamation {
     long oldestPinnable = Math.max(1, batch - 1);
     batch++;
     if (count == 0) {
-      // There is nothing to free, so no view must be refused. The next batch that retires a page
-      // raises pinnable.
+      // There is nothing to free, so there is no need to refuse any view. The next batch that
+      // retires a page raises pinnable.
       return;
     }
     pinnable = oldestPinnable;

@@ -13,11 +13,14 @@ package io.cairn.kernel.index;
  */
 final class TreeEditor {
 
-  /** Pages hold at least three rows, so no number of keys reaches this depth. */
+  /**
+   * The maximum depth of the tree. Pages hold at least three rows, so no real number of keys
+   * reaches it.
+   */
   private static final int DEPTH_MAX = 64;
 
   /**
-   * A page that uses less than this is merged with a neighbour if the two fill one page at most.
+   * A page that uses fewer bytes than this is merged with a neighbour if both fit into one page.
    */
   private static final int MERGE_BELOW = Page.CAPACITY * 2 / 5;
 

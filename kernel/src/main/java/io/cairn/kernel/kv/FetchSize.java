@@ -7,10 +7,10 @@ import io.cairn.spi.environment.Scale;
 /**
  * How many records one read fetches at a time.
  *
- * <p>Each fetch costs a view of the engine and a seek, so few are best. But the size of records is
- * known only once they are in memory. So the first fetch is small, and each further one expects
- * records like the last. If very large records follow small ones, the fetch exceeds {@link
- * #bytesMax} and is repeated with fewer.
+ * <p>Each fetch costs a view of the engine and a seek, so there should be few fetches. But the size
+ * of records is known only once they are in memory. So the first fetch is small, and each later
+ * fetch assumes that its records are as large as those of the previous fetch. If very large records
+ * follow small ones, the fetch exceeds {@link #bytesMax} and is repeated with fewer records.
  */
 @OnLane("owner")
 final class FetchSize {
@@ -30,7 +30,7 @@ final class FetchSize {
     return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * Scale.bytes(BYTES_WANTED);
   }
 
-  /** The number of records for the next fetch, of which {@code bytes} bytes are enough. */
+  /** The number of records for the next fetch, if the read needs only {@code bytes} more bytes. */
   int next(long bytes) {
     return recordBytes == 0
         ? RECORDS_MIN

@@ -248,7 +248,10 @@ public final class KvFacade implements KvService {
     }
   }
 
-  /** Delays a response until records are freed, even if the revision was compacted before. */
+  /**
+   * Delays the response to a compaction until its records are freed, even if the revision had
+   * already been compacted.
+   */
   private CompletableFuture<HeaderResult> whenFreed(
       CompletableFuture<HeaderResult> compacted, long revision) {
     CompletableFuture<HeaderResult> answer = new CompletableFuture<>();
@@ -298,8 +301,9 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * A read needs a credential that no change of users or roles has outdated. As in etcd, this holds
-   * even if there is no key to check: a transaction may have neither comparisons nor operations.
+   * Returns the permission check of a read. A read needs a credential that no change of users or
+   * roles has outdated. As in etcd, this holds even if there is no key to check: a transaction may
+   * have neither comparisons nor operations.
    */
   private static Callers.Rejection permission(Operation operation) {
     return (access, identity) -> {

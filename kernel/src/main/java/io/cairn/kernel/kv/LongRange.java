@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The records are kept while there is memory for them, and then form the response. Otherwise
  * they are dropped, and the remaining parts are only measured; all parts are read a second time
  * when the transport asks for them. Records never change, so both passes give the same result. So a
- * long response costs its length in memory only when memory is free, and a second read otherwise.
+ * long response is held in memory if memory is free, and is read twice otherwise.
  *
  * <p>The revision stays pinned until the response is complete, so that compaction does not free it.
  * If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state is measured
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 final class LongRange implements LongRangeResult {
-  /** How often a read of the newest state starts again after a compaction. */
+  /** How many times a read of the newest state starts again after a compaction. */
   private static final int ATTEMPTS = 3;
 
   private final ReadExecutor reads;
@@ -187,7 +187,7 @@ final class LongRange implements LongRangeResult {
       readNext();
       return;
     }
-    // The range is measured; the transport asks for the parts from here on.
+    // The range has been measured. From now on the transport requests the parts.
     place = request.range().key();
     left = request.limit() > 0 ? Math.min(request.limit(), count) : count;
     answer.complete(this);

@@ -73,7 +73,7 @@ final class RangePages implements RangeStream {
   @Override
   public CompletionStage<Part> next() {
     Place from = place;
-    // A request for another page means that the previous one was sent.
+    // A request for another page means that the previous page was sent.
     caller.call().room().giveBack(taken);
     taken = 0;
     CompletableFuture<Step> step = reads.run(caller, (view, records) -> read(from, view, records));

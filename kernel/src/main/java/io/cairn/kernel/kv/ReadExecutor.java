@@ -45,7 +45,7 @@ final class ReadExecutor {
    */
   static final long FREE_BYTES = 64 << 10;
 
-  /** How often a read of the newest state starts again after a compaction. */
+  /** How many times a read of the newest state starts again after a compaction. */
   private static final int ATTEMPTS = 3;
 
   /** A read of one state. */
@@ -54,8 +54,8 @@ final class ReadExecutor {
     /**
      * Reads; may run more than once, each time from the start.
      *
-     * @return null if {@code records} gave up, or the read is not short and {@code records} is
-     *     {@link Records#isShort}
+     * @return null if {@code records} gave up, or if the read is long although
+     *     {@link Records#isShort} is true
      */
     @Nullable R run(StateView view, Records records);
   }
@@ -103,8 +103,8 @@ final class ReadExecutor {
   }
 
   /**
-   * Reads a short range from memory; null if it is not short or not in memory, or if only a lane
-   * can decide.
+   * Reads a short range from memory; returns null if the range is long or not in memory, or if the
+   * read has to be repeated on a lane.
    */
   <R> @Nullable CompletableFuture<R> tryShort(Read<R> read) {
     try (StateView view = StateView.pin(statePublisher)) {
@@ -137,7 +137,7 @@ final class ReadExecutor {
   }
 
   /**
-   * Reads a part of bounded size, so that no memory is reserved; {@code taker} is called on the
+   * Reads a part. Its size is bounded, so no memory is reserved; {@code taker} is called on the
    * lane.
    */
   <R> void readPart(Caller caller, Read<R> read, PartTaker<R> taker) {

@@ -37,8 +37,8 @@ final class ReadOnlyTxn {
   }
 
   /**
-   * A comparison needs a record that is not in memory. An exception is acceptable, because the read
-   * then starts again on a lane and this happens at most once.
+   * Thrown when a comparison needs a record that is not in memory. The cost of an exception is
+   * acceptable, because the read then restarts on a lane, at most once.
    */
   private static final class GaveUp extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -48,7 +48,7 @@ final class ReadOnlyTxn {
     }
   }
 
-  /** Executes the transaction; null if the records gave up. */
+  /** Executes the transaction; returns null if the source of records gave up. */
   @Nullable TxnResult run(ResponseHeader header) {
     if (records.isShort() && comparedKeys() > Scale.count(ReadExecutor.SHORT_KEYS)) {
       return null;
@@ -92,8 +92,8 @@ final class ReadOnlyTxn {
   }
 
   /**
-   * Quirk of etcd: a negative revision does not mean the latest here; it is compared like any
-   * other.
+   * Checks a revision with a quirk of etcd: here a negative revision does not mean the latest
+   * revision, and is compared like any other number.
    */
   private void check(long revision) {
     State state = view.state();

@@ -67,7 +67,10 @@ final class RequestChecks {
     return duplicate ? new Reason.DuplicateKey() : null;
   }
 
-  /** A nested transaction may have as many operations as the enclosing ones leave of the limit. */
+  /**
+   * Checks the operations of a transaction. The limit for a nested transaction is the configured
+   * limit minus the operations of the enclosing transactions.
+   */
   private static @Nullable Reason validateOperations(TxnRequest txn, int budget) {
     int operations =
         Math.max(txn.compares().size(), Math.max(txn.success().size(), txn.failure().size()));

@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures a range with work that does not depend on its length. The index counts keys but does not
- * know the sizes of values, so those are read for a sample.
+ * Measures a range at a cost that does not depend on its length. The index counts keys but does not
+ * know the sizes of values, so the values of a sample of keys are read.
  */
 final class UsageReader {
   static final int SAMPLE_KEYS_MAX = 1024;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("lease")
 final class LeaseCheckpointer {
-  /** The interval of checkpoints. Only leases that have longer than this left are recorded. */
+  /** The interval of checkpoints. Only leases with more time left than this are recorded. */
   static final long INTERVAL_SECONDS = 300;
 
   /** How many leases one entry holds. */
@@ -33,7 +33,7 @@ final class LeaseCheckpointer {
   private final Scheduler scheduler;
   private final Lane lane;
   private final long intervalNanos = Scale.nanos(INTERVAL_SECONDS * NANOS_PER_SECOND);
-  // At most the ids of all leases; a thousand of them are taken per second.
+  // Holds at most the ids of all leases; a thousand of them are taken per second.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
   private Scheduler.@Nullable Cancellable next;
@@ -71,8 +71,8 @@ final class LeaseCheckpointer {
     while (ids.size() < Scale.count(LEASES_PER_ENTRY) && !backlog.isEmpty()) {
       ids.add(backlog.remove());
     }
-    // A renewal after this point reverts the checkpoint, on this lane, so it follows the checkpoint
-    // in the log.
+    // A renewal after this point reverts the checkpoint. It proposes that on this lane, so its
+    // entry follows the checkpoint in the log.
     List<Remaining> leases = clock.note(ids, intervalNanos / NANOS_PER_SECOND);
     if (!leases.isEmpty()) {
       // If the proposal fails, the next checkpoint follows in five minutes.

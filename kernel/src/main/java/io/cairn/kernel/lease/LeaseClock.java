@@ -51,8 +51,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
     /**
      * The lease lasts for another {@code ttlSeconds}.
      *
-     * @param checkpointed whether the log has a checkpoint that would let a later leader give it
-     *     less time; it has to be reverted before the renewal is confirmed
+     * @param checkpointed whether the log has a checkpoint that would let a later leader give the
+     *     lease less time; the checkpoint has to be reverted before the renewal is confirmed
      */
     record Renewed(long ttlSeconds, boolean checkpointed) implements Renewal {}
 
@@ -85,8 +85,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * A time at which to check a lease. Each deadline has exactly one. It may come too early, because
-   * a renewal does not touch the heap; the check is then scheduled again.
+   * A time at which to check a lease. Each deadline has exactly one check. A check may come too
+   * early, because a renewal does not update the heap; it is then scheduled again.
    */
   private record Check(long atMillis, Deadline deadline) {}
 
@@ -292,8 +292,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * The command that revokes a lease, if it is past its deadline and {@code term} is still the term
-   * in which it was taken; otherwise null.
+   * The command that revokes a lease, if the lease is past its deadline and this member still keeps
+   * the deadlines in {@code sinceTerm}; otherwise null.
    */
   @Nullable LeaseRevoke revokeIfDue(long id, long sinceTerm) {
     long now = nowMillis();
@@ -335,12 +335,15 @@ final class LeaseClock implements LeaseRegistry.Listener {
     return all.stream().map(check -> check.deadline().id).toList();
   }
 
-  /** Rounded up, so that no lease expires early. */
+  /**
+   * The deadline {@code seconds} after {@code nowMillis}, rounded up so that no lease expires
+   * early.
+   */
   private static long after(long nowMillis, long seconds) {
     return nowMillis + 1 + seconds * 1000;
   }
 
-  /** Rounded down. */
+  /** The current time in milliseconds, rounded down. */
   private long nowMillis() {
     return Math.floorDiv(time.nanos(), 1_000_000L);
   }

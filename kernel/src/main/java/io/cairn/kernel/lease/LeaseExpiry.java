@@ -49,7 +49,7 @@ final class LeaseExpiry {
   private Scheduler.@Nullable Cancellable nextPass;
   private boolean stopped;
 
-  /** Read by any thread. */
+  /** Counts expired leases. Any thread may read it. */
   private final LongAdder expired = new LongAdder();
 
   LeaseExpiry(
@@ -128,7 +128,8 @@ final class LeaseExpiry {
   private void propose(Command.LeaseRevoke revoke) {
     CompletionStage<HeaderResult> outcome = proposer.propose(revoke);
     // A refusal needs no action: the lease is gone, or the term is over, or the clock returns the
-    // lease again. Both outcomes complete the revoke, but only a success counts as an expiry.
+    // lease again. The revoke is no longer in flight after either outcome, but only a success
+    // counts as an expiry.
     outcome.whenComplete((result, failure) -> {
       if (failure == null) {
         expired.increment();

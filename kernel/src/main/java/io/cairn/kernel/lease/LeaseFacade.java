@@ -208,7 +208,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     if (caller.requireLeader()) {
       noLeaderNotifier.add(lost);
     }
-    // The leader is required once, at the beginning: an election must not end the stream.
+    // A leader is required only when the stream opens: an election must not end the stream.
     Caller patient =
         caller.requireLeader()
             ? new Caller(
@@ -268,8 +268,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   /**
-   * Handles a request that another member forwards to this one as the leader, for one of its
-   * clients.
+   * Handles a request that another member forwards to this member, the leader, on behalf of a
+   * client.
    */
   public CompletionStage<PeerAnswer> answer(PeerRequest.KeepAlive request) {
     return renewer.answer(request);
@@ -311,8 +311,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   /**
-   * Queries the remaining time of a lease. Only the leader knows it; every member knows the keys,
-   * which could be too many for a message between members.
+   * Queries the remaining time of a lease. Only the leader knows that time. The keys are read
+   * locally: every member knows them, and they could be too many for a message between members.
    */
   private final class TimeToLiveWork implements LeaderForwarder.Work<TimeToLive> {
     private final Caller caller;

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Generates ids for leases without one, as etcd does: 16 bits of the member's id, then a counter of
  * 48 bits that starts with the wall time in milliseconds followed by eight zero bits. So ids of two
- * members differ, and so do those of two runs of one member, unless a run generates more than 256
+ * members differ, and so do the ids of two runs of one member, unless a run generates more than 256
  * ids per millisecond.
  */
 @ThreadSafe

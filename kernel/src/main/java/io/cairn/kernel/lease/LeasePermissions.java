@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * it alive, controls the lifetime of its keys.
  *
  * <p>A lease may have very many keys, and gets more with each put. So the registry stores the last
- * user that was allowed to write all of them: while the same user attaches keys, none is checked
+ * user that was allowed to write all of them: while the same user attaches keys, no key is checked
  * twice.
  */
 @ThreadSafe
@@ -99,7 +99,7 @@ public final class LeasePermissions {
   /**
    * The reason why {@code identity} lacks the access {@code wanted} to one of the keys, or null.
    *
-   * @param keys whether all of them pass a test; called only if needed
+   * @param keys tells whether all keys pass a test; called only if needed
    */
   private static @Nullable Reason rejectionFor(
       AccessView access,

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs reads that may visit all leases, or all keys of one, on the read lanes. On the calling
+ * Runs reads that may visit all leases, or all keys of a lease, on the read lanes. On the calling
  * thread they would delay other clients or members.
  */
 @ThreadSafe

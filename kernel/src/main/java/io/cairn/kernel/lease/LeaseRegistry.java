@@ -129,8 +129,8 @@ public final class LeaseRegistry {
   }
 
   /**
-   * Stores the user that may write every key of a lease, while it is the only one that attaches
-   * further keys; null if none is known. Apply lane.
+   * Stores a user that may write every key of a lease, or null if no such user is known. The stored
+   * user stays valid while no other user attaches keys. Apply lane.
    */
   void noteWriter(long id, @Nullable Writer writer) {
     synchronized (leases) {

@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * renewing leases and reporting their remaining time, for its own clients and for those of other
  * members.
  *
- * <p>A renewal promises the whole TTL from the moment of the request. So a majority has to confirm
- * afterwards that this member still leads: a later leader then begins to count later. An earlier
- * confirmation is not enough, however recent it seems: members may have different election
- * timeouts, and the clock of a machine stops while the machine is suspended.
+ * <p>A renewal promises the whole TTL from the moment of the request. So after the request, a
+ * majority has to confirm that this member still leads. Any later leader then starts the TTL after
+ * the request. An earlier confirmation is not enough, however recent it seems: members may have
+ * different election timeouts, and the clock of a machine stops while the machine is suspended.
  */
 @ThreadSafe
 final class LeaseRenewer {
@@ -47,7 +47,7 @@ final class LeaseRenewer {
   /** The memory overhead of a key in a response. */
   private static final int KEY_BYTES = 64;
 
-  /** The keys of a response may take this many bytes with any memory budget. */
+  /** The keys of a response may take this many bytes however small the memory budget is. */
   private static final long KEYS_BYTES_MIN = 4 << 20;
 
   private final ServiceContext context;
@@ -86,7 +86,7 @@ final class LeaseRenewer {
     return clock.term() != 0;
   }
 
-  /** Handles a request of another member for one of its clients. */
+  /** Handles a renewal that another member forwards on behalf of a client. */
   CompletionStage<PeerAnswer> answer(PeerRequest.KeepAlive request) {
     CompletableFuture<KeptAlive> kept = new CompletableFuture<>();
     Runnable notHere = () -> refuse(kept, new Reason.NotLeader());
@@ -152,7 +152,8 @@ final class LeaseRenewer {
                 StoreFutures.run(
                     answer,
                     () -> {
-                      // A follower gets a read index, too.
+                      // A follower gets a read index too, so the index alone does not prove
+                      // leadership.
                       if (!leadsIn(term)) {
                         again.run();
                       } else if (failure != null) {
@@ -163,7 +164,10 @@ final class LeaseRenewer {
                     })));
   }
 
-  /** After a read index, this proves that the member led when it asked for the index (C16). */
+  /**
+   * Whether this member leads in {@code term}. After a read index has arrived, true proves that the
+   * member led when it requested the index (C16).
+   */
   private boolean leadsIn(long term) {
     Leadership leadership = consensus.status().leadership();
     return leadership.self() && leadership.term() == term;
@@ -198,7 +202,7 @@ final class LeaseRenewer {
         if (applied) {
           gone(id, revision, answer);
         } else {
-          // The entry that grants it may be committed and not applied yet.
+          // The entry that grants the lease may be committed but not yet applied.
           whenApplied(answer, state -> renew(id, revision, answer, again, true));
         }
       }
@@ -214,7 +218,7 @@ final class LeaseRenewer {
       long id, long revision, long ttl, CompletableFuture<KeptAlive> answer) {
     Command.LeaseCheckpoint taking =
         new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(id, 0)));
-    // On the lane that proposes checkpoints, because the checkpoint may still be in flight.
+    // Propose on the lane that proposes checkpoints, because the checkpoint may still be in flight.
     lane.execute(() -> {
       CompletionStage<HeaderResult> takenBack = context.proposer().propose(taking);
       takenBack.whenComplete((done, failure) -> {

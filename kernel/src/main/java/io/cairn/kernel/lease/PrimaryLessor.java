@@ -10,10 +10,10 @@ import io.cairn.spi.environment.OnLane;
  * Decides when this member starts and stops keeping the deadlines of leases.
  *
  * <p>Being the leader is not enough: entries of earlier terms may still have to be applied, among
- * them revokes of the former leader, and a keep-alive that is confirmed meanwhile would already be
- * broken. Once an entry of the member's own term has been applied, so have all of those. A revoke
- * that was decided in an earlier term and enters the log later has no effect, because it carries
- * that term.
+ * them revokes by the former leader. Such a revoke would break the promise of a keep-alive that was
+ * confirmed meanwhile. Once an entry of the member's own term has been applied, all entries of
+ * earlier terms have been applied too. A revoke that was decided in an earlier term and enters the
+ * log later has no effect, because it carries that term.
  */
 @OnLane("apply")
 final class PrimaryLessor {
@@ -21,7 +21,8 @@ final class PrimaryLessor {
   private final LeaseClock clock;
   private final StatePublisher statePublisher;
   private final long extensionMillis;
-  // The term that this member leads without having applied an entry of it; 0 if there is none.
+  // The term in which this member leads but has not yet applied an entry; 0 if there is no such
+  // term.
   private long awaitedTerm;
 
   PrimaryLessor(

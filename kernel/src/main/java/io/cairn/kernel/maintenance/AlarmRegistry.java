@@ -100,8 +100,8 @@ public final class AlarmRegistry {
       case GET -> list(alarm.kind());
       case ACTIVATE -> raise(alarm, batch);
       case DEACTIVATE -> end(alarm, batch);
-      // Refused before it is proposed; a later release may have more kinds, but not at this feature
-      // level.
+      // An unknown action is refused before it is proposed. A later release may have more actions,
+      // but not at this feature level.
       case UNKNOWN -> List.of();
     };
   }

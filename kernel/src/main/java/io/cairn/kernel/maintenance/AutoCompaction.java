@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Compacts automatically while this member leads: everything older than a period, or all but the
  * newest revisions.
  *
- * <p>By period T, the revision is sampled every tenth of an hour, or of T if that is shorter. Once
- * T has passed since the start, the revision of T ago becomes the compact revision, and again every
- * hour (or T). By number N, every five minutes the compact revision is raised to N below the
- * current revision. A failed compaction is tried again at the next sample.
+ * <p>With a period T, the revision is sampled every tenth of an hour, or of T if that is shorter.
+ * Once T has passed since the start, the revision of T ago becomes the compact revision, and again
+ * every hour (or T). With a revision count N, every five minutes the compact revision is raised to
+ * N below the current revision. A failed compaction is tried again at the next sample.
  */
 @ThreadSafe
 public final class AutoCompaction {
@@ -200,7 +200,7 @@ public final class AutoCompaction {
     }
   }
 
-  /** Keeps some number of revisions. */
+  /** Keeps a fixed number of revisions. */
   private static final class ByNumber implements Policy {
     private final long count;
     private long reachedRevision;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class CompactionHashes {
-  /** As many as etcd keeps. */
+  /** The number of hashes that are kept, as in etcd. */
   private static final int KEPT = 10;
 
   // Guarded by this.

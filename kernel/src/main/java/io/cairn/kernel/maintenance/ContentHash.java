@@ -52,7 +52,7 @@ final class ContentHash implements EngineScan<Integer> {
         entries = null;
         table++;
       } else {
-        // Each call of a cursor may copy.
+        // Each accessor of a cursor may copy the entry, so call it once.
         Bytes key = from.key();
         if (!TABLES.get(table).equals(Tables.META) || !LEFT_OUT.contains(key)) {
           Bytes value = from.value();

@@ -39,8 +39,8 @@ public final class DatabaseContent {
   private static final Bytes REMOVED = Bytes.utf8("removed");
 
   /**
-   * The oldest version of etcd's storage that has these buckets. etcd refuses a later one than its
-   * own, and accepts earlier ones.
+   * The oldest version of etcd's storage that has these buckets. etcd refuses a storage version
+   * later than its own, and accepts earlier versions.
    */
   private static final Bytes STORAGE_VERSION = Bytes.utf8("3.6.0");
 
@@ -116,7 +116,7 @@ public final class DatabaseContent {
     return entries;
   }
 
-  /** The users or the roles. Their values are etcd's. */
+  /** The users or the roles. Their values are in etcd's format. */
   private NavigableMap<Bytes, Bytes> named(AccessTable.Kind kind, Function<Bytes, String> name) {
     NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
     try (Cursor rows = view.scan(AccessTable.TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
@@ -131,8 +131,8 @@ public final class DatabaseContent {
   }
 
   /**
-   * Omits the agreed cluster version: an etcd older than that version would not start, and restored
-   * members agree on it again.
+   * The cluster bucket. It omits the agreed cluster version: an etcd older than that version would
+   * not start, and restored members agree on it again.
    */
   private NavigableMap<Bytes, Bytes> cluster() {
     NavigableMap<Bytes, Bytes> entries = new TreeMap<>();

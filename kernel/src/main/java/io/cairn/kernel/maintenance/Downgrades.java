@@ -26,7 +26,7 @@ final class Downgrades {
     }
   }
 
-  /** Parses X.Y or X.Y.Z, where Z is any text. */
+  /** Parses X.Y or X.Y.Z, where Z is any string. */
   static Optional<Version> parse(String text) {
     Matcher matcher = FORM.matcher(text);
     return matcher.matches()

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * defragmentation may then reduce it at any time. Between two samples, admitted writes are added
  * with their estimated cost.
  *
- * <p>The alarm stops writes on all members until an operator clears it. So only a recent size of a
- * working engine may raise it.
+ * <p>The alarm stops writes on all members until an operator clears it. So it is raised only on the
+ * basis of a recent sample from an engine that has not failed.
  */
 @ThreadSafe
 public final class EngineQuota implements Quota {

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * Detects members whose data differs from that of the others.
  *
  * <p>Every member hashes the history that a compaction frees. The leader requests the hash of the
- * last compaction from the others, so the comparison reads no data of its own. If a majority
+ * last compaction from the other members, so the comparison reads no data of its own. If a majority
  * agrees, the members that differ are at fault.
  *
  * <p>An operator can also make all members read all their data for a comparison, periodically or
@@ -40,7 +40,9 @@ public final class HistoryComparison {
   /** The timeout of a comparison in which members read all their data. */
   private static final long CONTENT_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-  /** Reported as the member at fault if there is no majority that would identify it. */
+  /**
+   * Reported as the member at fault if there is no majority that would identify the faulty member.
+   */
   private static final long UNKNOWN_MEMBER = 0;
 
   private final ServiceContext context;

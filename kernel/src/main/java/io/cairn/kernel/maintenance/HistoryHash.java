@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash over the history of keys up to a revision R, equal on all members and to etcd's.
+ * The hash over the history of keys up to a revision R, which is the same on all members and equal
+ * to etcd's hash.
  *
  * <p>{@link RecordHasher} decides which records are included. It needs the index, whose view is
  * pinned for one step only, because a long-lived view would keep pages in use; the caller ensures
@@ -81,8 +82,8 @@ final class HistoryHash implements EngineScan<Outcome> {
   }
 
   /**
-   * Starts to hash the history that a compaction to {@code revision} is about to free, as it was
-   * readable before, with the compact revision {@code floor}.
+   * Starts to hash the history that a compaction to {@code revision} is about to free. The history
+   * is hashed as it was readable under the previous compact revision, {@code floor}.
    *
    * @param bytesMax the most bytes to hash; a longer history is refused as too large. The outcome
    *     is equal on all members, because they hash the same records

@@ -61,7 +61,10 @@ public final class MaintenanceFacade implements MaintenanceService {
    */
   private static final long COMPACTION_HASH_BYTES_MAX = 16 << 20;
 
-  /** Clients can raise alarms for any member id, and every member keeps them in memory. */
+  /**
+   * The most alarms. Clients can raise alarms for any member id, and every member keeps them in
+   * memory.
+   */
   static final int ALARMS_MAX = 1024;
 
   private final CompactionHashes compactionHashes = new CompactionHashes();
@@ -166,8 +169,8 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   @Override
   public CompletableFuture<Void> defragment(Caller caller) {
-    // Operators compact and defragment a full store, then disarm its alarm, which would be raised
-    // again if the space were not free by then.
+    // Operators compact and defragment a full store, then disarm its alarm. The alarm would be
+    // raised again if the space were not free by then.
     return administer(
         caller, () -> StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim()));
   }
@@ -192,7 +195,10 @@ public final class MaintenanceFacade implements MaintenanceService {
     return parts.metrics().revisionHash(() -> hashKvAt(Caller.LOCAL, revision));
   }
 
-  /** Computes the hash that {@link #hashKv} returns for the compact revision from now on. */
+  /**
+   * Computes and stores the hash for the new compact revision; {@link #hashKv} returns the stored
+   * hash from now on.
+   */
   public CompletableFuture<?> beforeFreeing(AppliedCompaction compaction) {
     Supplier<IndexView> indexes =
         () -> {

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  * The hash over the history of keys up to a revision R, as etcd defines it. The caller adds the
  * records up to R in order.
  *
- * <p>It is the CRC-32C over the name of etcd's bucket and then key and bytes of the records. Below
- * the compact revision C, a member may or may not have freed the unreadable records yet. So only
- * those records are included there that no member has freed: for each key the one that is current
- * at R. If no key exists at R, etcd instead includes the records that compaction left at C; but not
- * when it hashes during a compaction to R and a key was deleted at R itself.
+ * <p>It is the CRC-32C over the name of etcd's bucket and then the key and the bytes of each
+ * record. Below the compact revision C, a member may or may not have freed the unreadable records
+ * yet. So below C the hash includes only records that no member has freed: for each key, the record
+ * that is current at R. If no key exists at R, etcd instead includes the records that compaction
+ * left at C. It does not do so if it hashes during a compaction to R and a key was deleted at R
+ * itself.
  */
 @OnLane("caller")
 public final class RecordHasher {
@@ -57,7 +58,7 @@ public final class RecordHasher {
   }
 
   /**
-   * Adds the next record, if it is one that every member has.
+   * Adds the next record, if every member is certain to have it.
    *
    * @param key as it is stored, a {@link RevisionKey}
    * @param index the keys, exact from the compact revision on; null if there never was a compaction

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the engine free unused space in the background. Requests that arrive before a run has begun
- * share it.
+ * share that run.
  */
 @ThreadSafe
 final class SpaceReclaimer {

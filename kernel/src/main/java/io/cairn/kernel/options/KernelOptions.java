@@ -16,7 +16,7 @@ import java.util.List;
  *     none
  * @param electionMillis the election timeout, from which etcd derives other times
  * @param requestTimeoutMillis how long a proposal or read index may take
- * @param recoverOnLanes whether the start may wait for parts of recovery on other lanes; false
+ * @param recoverOnLanes whether recovery may run in parts on other lanes while startup waits; false
  *     where all lanes share a thread
  * @param watch the parameters of watches
  * @param cluster the member's own attributes, and the checks of membership changes
@@ -91,7 +91,7 @@ public record KernelOptions(
           Comparisons.DEFAULT);
     }
 
-    /** Raises no alarms for members whose history differs. */
+    /** Creates options that raise no alarms for members whose history differs. */
     public Cluster(
         String name,
         List<String> clientUrls,
@@ -137,7 +137,10 @@ public record KernelOptions(
   public record Watch(int progressMillis, int fragmentBytes) {
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
-    /** With etcd's sizes for a member that accepts requests of {@code maxRequestBytes}. */
+    /**
+     * Creates parameters with etcd's sizes for a member that accepts requests of
+     * {@code maxRequestBytes}.
+     */
     public static Watch of(int progressMillis, int maxRequestBytes) {
       return new Watch(progressMillis, maxRequestBytes + MESSAGE_OVERHEAD_BYTES);
     }
@@ -181,7 +184,8 @@ public record KernelOptions(
    * @param bytes bytes per engine commit
    * @param millis how long a change waits at most
    * @param unflushedBytesMax beyond this, applying waits for the engine
-   * @param barrierBytes how many flushed bytes, or bytes of the log, make a barrier worth its cost
+   * @param barrierBytes the number of bytes, flushed or written to the log, after which a barrier
+   *     is issued
    */
   public record Flush(
       int operations, long bytes, int millis, long unflushedBytesMax, long barrierBytes) {}

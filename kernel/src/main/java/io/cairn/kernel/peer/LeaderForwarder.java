@@ -33,12 +33,12 @@ public final class LeaderForwarder {
    */
   public interface Work<R> {
     /**
-     * Executes it on this member: completes {@code answer} eventually, or runs {@code again} if
-     * this member no longer leads.
+     * Executes the request on this member: completes {@code answer} eventually, or runs
+     * {@code again} if this member no longer leads.
      */
     void here(CompletableFuture<R> answer, Runnable again);
 
-    /** The request to send to another leader. */
+    /** The request to send if another member is the leader. */
     PeerRequest request();
 
     /**

@@ -26,7 +26,8 @@ public sealed interface PeerRequest {
   record MemoryLimits() implements PeerRequest {}
 
   /**
-   * The command with {@code requestId}, which is in flight, belongs to a traced request.
+   * Tells the leader that the command with {@code requestId}, which is in flight, belongs to a
+   * traced request.
    *
    * @param context the trace
    */

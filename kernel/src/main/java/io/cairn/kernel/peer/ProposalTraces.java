@@ -24,7 +24,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 @ThreadSafe
 public final class ProposalTraces implements ProposalObserver {
-  /** Bounds the notes whose commands never arrived, or were applied before the note. */
+  /**
+   * The most pending notes. A note stays pending if its command never arrives, or was applied
+   * before the note arrived.
+   */
   private static final int EXPECTED_MAX = 1024;
 
   private static final int APPLIED_KNOWN = 256;
@@ -40,8 +43,8 @@ public final class ProposalTraces implements ProposalObserver {
 
   /**
    * The last commands that were applied here, because a note may arrive after its command. The
-   * apply lane writes this before it looks for the note; the thread that receives a note looks here
-   * afterwards. So one of the two ends the request.
+   * apply lane writes this array before it looks for the note. The thread that receives a note
+   * stores the note before it reads this array. So one of the two threads ends the traced request.
    */
   private final AtomicLongArray applied = new AtomicLongArray(APPLIED_KNOWN);
 

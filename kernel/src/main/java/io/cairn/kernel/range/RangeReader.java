@@ -37,7 +37,7 @@ public final class RangeReader {
   /** Records fetched at a time; between two chunks a source may stop the read. */
   static final int CHUNK = 512;
 
-  /** The bytes that a read may collect before it reports them. */
+  /** The bytes that a read may collect before it reports them to its source of records. */
   private static final int UNREPORTED_BYTES_MAX = 64 << 10;
 
   /** The memory of a row that is collected for sorting, and of a key in its own array. */
@@ -239,7 +239,7 @@ public final class RangeReader {
     return new RangeResult(header, kvs, more, count());
   }
 
-  /** Reports memory that is not taken by records; false if it is too much. */
+  /** Reports memory that is not taken by records; returns false if the source refuses it. */
   private boolean gather(RecordSource source, long bytes) {
     unreportedBytes += bytes;
     if (unreportedBytes < UNREPORTED_BYTES_MAX) {
@@ -272,7 +272,7 @@ public final class RangeReader {
       case VERSION -> row.version();
       case CREATE -> row.create();
       case MOD -> row.main();
-      // These are not sorted by a number; UNKNOWN was refused before.
+      // These targets are not sorted by a number; UNKNOWN was refused earlier.
       case KEY, VALUE, UNKNOWN -> 0;
     };
   }

@@ -8,13 +8,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether records that came from the engine are worth more memory. They are if the same
- * records are read repeatedly; a scan that reads each record once should take none.
+ * Decides whether records that came from the engine are worth more memory. They are worth it if the
+ * same records are read repeatedly; a scan that reads each record once should take no memory.
  *
  * <p>A sample of the records is remembered, about one in 256 KiB, chosen by revision so that a
- * record is in the sample either always or never. Each one that is read again earns credit for
- * sixteen times as many bytes, and admitted records use it up. So all records are admitted once a
- * sixteenth of them are repeats.
+ * record is in the sample either always or never. Each sampled record that is read again earns
+ * credit for sixteen times the bytes that it represents, and admitted records consume the credit.
+ * So all records are admitted once a sixteenth of them are repeats.
  */
 @ThreadSafe
 final class CacheAdmission {

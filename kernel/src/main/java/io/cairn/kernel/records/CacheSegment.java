@@ -37,7 +37,7 @@ final class CacheSegment implements AutoCloseable {
     return (HEADER + length + Long.BYTES - 1) & -Long.BYTES;
   }
 
-  /** The number of the segment that contains a place. */
+  /** The number of the segment that contains the record at {@code place}. */
   static int numberOf(int place) {
     return place >>> OFFSET_BITS;
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the queue, and the others are evicted.
  *
  * <p><b>Threads.</b> Readers copy a record under the read lock, so no memory is in use when it is
- * overwritten or freed. They never wait: a reader that meets a writer misses.
+ * overwritten or freed. They never wait: a reader gets a cache miss while a writer holds the lock.
  */
 @ThreadSafe
 final class CacheShard implements AutoCloseable {
@@ -90,9 +90,10 @@ final class CacheShard implements AutoCloseable {
   }
 
   /**
-   * Sets the limit, and sweeps the oldest segment if the shard exceeds it or that segment is old.
+   * Sets the limit, and sweeps the oldest segment if the shard exceeds the limit or that segment is
+   * old.
    *
-   * @return whether it has swept, so that another call may have more to do
+   * @return whether a segment was swept, in which case another call may have more to do
    */
   boolean tidy(long limitBytes, long nowNanos) {
     long stamp = lock.writeLock();
@@ -203,9 +204,9 @@ final class CacheShard implements AutoCloseable {
   }
 
   /**
-   * Empties a segment that has left the queue. Records that are kept go to the newest segment; if
-   * that is full or about to be swept itself, the swept one becomes the newest, and they move
-   * towards its start.
+   * Empties a segment that has left the queue. Records that are kept go to the newest segment. If
+   * the newest segment is full or about to be swept itself, the swept segment becomes the newest,
+   * and the kept records move towards its start.
    *
    * @return whether the segment is in the queue again
    */

@@ -31,7 +31,10 @@ final class ChunkSize {
     return length > REGION / 2 - HEADER ? USUAL : length;
   }
 
-  /** The length for a record of {@code bytes}that exceeds the usual chunk of its owner. */
+  /**
+   * The chunk length for a record of {@code bytes} bytes that is larger than its owner's usual
+   * chunk.
+   */
   static int forLarge(int bytes) {
     if (bytes <= USUAL) {
       return bytes; // The owner's chunks are smaller than a region.

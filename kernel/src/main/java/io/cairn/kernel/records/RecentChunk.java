@@ -58,8 +58,8 @@ final class RecentChunk {
 
   /**
    * Releases the array, which then lives as long as views and slices refer to it. This object may
-   * be in the old generation, and the garbage collector would keep its array until the next
-   * marking.
+   * be in the old generation, and the garbage collector would otherwise keep its array until the
+   * next marking.
    */
   void release() {
     data = RELEASED;

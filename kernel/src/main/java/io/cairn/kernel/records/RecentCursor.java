@@ -26,7 +26,7 @@ public final class RecentCursor {
     }
   }
 
-  /** Determines the revision of the record before the first one. */
+  /** Determines the revision of the record just before the cursor's first record. */
   private void locate() {
     RecentChunk c = view.chunk(chunk);
     main = c.firstMain;

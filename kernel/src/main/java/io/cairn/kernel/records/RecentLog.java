@@ -14,9 +14,9 @@ import java.util.Arrays;
  * read them, and they are the newest part of the value cache.
  *
  * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
- * that any range of the log is a run that a transport can copy as it is. The stored record is a
- * slice of the event: the whole key-value for a put, and only its first field for a deletion,
- * because the event's key-value has the modification revision after the key.
+ * that any range of the log is a run of events that a transport can copy unchanged. The stored
+ * record is a slice of the event: the whole key-value for a put, and only its first field for a
+ * deletion, because the event's key-value has the modification revision after the key.
  *
  * <p>Records are stored back to back in arrays of about 2 MiB ({@link ChunkSize}; a larger record
  * gets a larger array). Arrays are dropped, oldest first, when the log exceeds its budget and they
@@ -57,7 +57,7 @@ public final class RecentLog {
     this(revision, budgetBytes, ChunkSize.within(budgetBytes));
   }
 
-  /** Tests choose small chunks. */
+  /** Creates a log with a given chunk size, so that tests can use small chunks. */
   RecentLog(long revision, long budgetBytes, int chunkBytes) {
     this.budgetBytes = budgetBytes;
     this.chunkBytes = chunkBytes;
@@ -189,9 +189,10 @@ public final class RecentLog {
   }
 
   /**
-   * The end of the revisions that begin before chunk {@code c}. Once that chunk is the first,
-   * readers look for all these revisions in the engine, including the one that the chunk continues.
-   * If the engine had only a part of it, a watcher would miss its other events.
+   * The position at which the revisions that begin before chunk {@code c} end. Once the older
+   * chunks are dropped, readers look for all these revisions in the engine, including a revision
+   * that continues in chunk {@code c}. If the engine had only part of that revision, a watcher
+   * would miss its other events.
    */
   private long endOfRevisionsBefore(int c) {
     RecentChunk chunk = chunks[c];
@@ -207,7 +208,7 @@ public final class RecentLog {
 
   /**
    * Drops all records and continues after {@code revision}, once a snapshot has been received from
-   * another member. No flush is running, and the dropped records need none.
+   * another member. No flush is running, and the dropped records need not be flushed.
    */
   public RecentView restart(long revision) {
     long end = end();

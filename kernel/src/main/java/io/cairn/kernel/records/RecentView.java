@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * immutable. Holding one keeps its arrays in memory.
  *
  * <p>A <em>position</em> is the number of bytes logged before a record since the log began. Chunks
- * are found by binary search over the few there are; within a chunk everything is found directly.
+ * are found by binary search (there are only a few); within a chunk everything is found directly.
  */
 @ThreadSafe
 public final class RecentView {
@@ -171,7 +171,10 @@ public final class RecentView {
     return next.firstSub == 0 ? next.firstMain - 1 : next.firstMain;
   }
 
-  /** The number of the first record in chunk {@code c} of a revision that it has records of. */
+  /**
+   * The number of the first record of revision {@code main} in chunk {@code c}, which must have
+   * records of that revision.
+   */
   int firstOf(int c, long main) {
     return RecordTable.first(arrays[c], (int) (main - chunks[c].firstMain));
   }
@@ -225,7 +228,7 @@ public final class RecentView {
     return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 
-  /** The chunk in which (main, sub) lies if it is in any; -1 if it is older than all. */
+  /** The only chunk that can hold (main, sub); -1 if the record is older than all chunks. */
   private int chunkOf(long main, int sub) {
     int low = 0;
     int high = chunks.length - 1;

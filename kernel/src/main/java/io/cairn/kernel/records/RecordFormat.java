@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
  * The stored format of a value: a checksum of four bytes, big endian, which is the CRC-32C of the
  * table's name, the key and the content; then the content.
  *
- * <p>Not every engine verifies its pages, and none detects that it returned the value of another
- * key. The checksum detects both before the bytes are used.
+ * <p>Not every engine verifies its pages, and no engine detects that it has returned the value of
+ * another key. The checksum detects both before the bytes are used.
  *
  * <p><b>Threads.</b> Immutable.
  */

@@ -10,9 +10,9 @@ import java.nio.ByteOrder;
  * begins.
  *
  * <p>Records fill the array from its start, and their rows from its end. Row n describes record n.
- * It also names the first record of the chunk's n-th revision, since no revision is without
- * records. As separate arrays, the tables would be most of what the garbage collector copies and
- * promotes.
+ * It also names the first record of the chunk's n-th revision, which works because every revision
+ * has at least one record. As separate arrays, the tables would be most of what the garbage
+ * collector copies and promotes.
  */
 final class RecordTable {
   /** The start of the frame (4), the first record of a revision (4), the marks (1). */

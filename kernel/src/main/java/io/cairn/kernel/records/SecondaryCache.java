@@ -16,22 +16,28 @@ import org.jspecify.annotations.Nullable;
  * Keeps records that are read repeatedly but do not fit into the {@link ValueCache}, in memory
  * outside the heap that the machine can spare.
  *
- * <p>It is empty until reads repeat ({@link CacheAdmission}), and writes never fill it. While it
- * has records or is offered some, a lane asks for the limit once a second and returns the memory
- * above it. The lane also evicts records that have not been read for five to ten minutes, so the
- * cache is as large as the data in use, and holds compacted records for ten minutes at most.
+ * <p>It is empty until reads repeat ({@link CacheAdmission}), and writes never fill it. While the
+ * cache holds records or is offered some, a lane queries the limit once a second and releases the
+ * memory above it. The lane also evicts records that have not been read for five to ten minutes, so
+ * the cache is as large as the data in use, and holds compacted records for ten minutes at most.
  *
  * <p><b>Ownership.</b> Readers get copies. {@link #close} must follow the last use.
  */
 @ThreadSafe
 public final class SecondaryCache implements AutoCloseable {
-  /** For larger records the engine's look-up costs little compared with the copy. */
+  /**
+   * The largest record that is cached. For larger records the engine's look-up costs little
+   * compared with the copy.
+   */
   static final int RECORD_BYTES_MAX = 64 << 10;
 
   /** The age at which a segment is swept. */
   static final long IDLE_NANOS = 300_000_000_000L;
 
-  /** Keeps the resizing of a shard's table short; twice the largest store that etcd recommends. */
+  /**
+   * The largest size of the cache, twice the largest store that etcd recommends. It keeps the
+   * resizing of a shard's table short.
+   */
   private static final long BYTES_MAX = 16L << 30;
 
   private static final long TICK_NANOS = 1_000_000_000;

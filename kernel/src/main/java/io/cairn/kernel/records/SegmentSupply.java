@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  * Allocates the segments of the {@link SecondaryCache} in advance, so that no read waits for the
  * system to provide memory.
  *
- * <p>On a virtual machine a segment can take as much processor time as thousands of reads from the
- * engine. So the lane pauses for twice as long as the allocation took, and the cache grows more
- * slowly where memory is slow.
+ * <p>On a virtual machine, allocating a segment can take as much processor time as thousands of
+ * reads from the engine. So the lane pauses for twice as long as the allocation took, and the cache
+ * grows more slowly where memory is slow.
  */
 @ThreadSafe
 final class SegmentSupply implements AutoCloseable {
-  /** Shards fill at the same pace, so each of them may need a segment at about the same time. */
+  /**
+   * The most segments that are kept ready. Shards fill at the same pace, so each of them may need a
+   * segment at about the same time.
+   */
   private static final int READY_MAX = SecondaryCache.SHARDS;
 
   static final long BYTES_MAX = (long) READY_MAX * CacheSegment.BYTES;

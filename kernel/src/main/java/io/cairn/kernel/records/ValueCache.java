@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * had to fetch from the engine, up to its budget, so a member takes the memory only if it has a use
  * for it.
  *
- * <p>The cache shrinks, down to an eighth of its budget, while others need the heap ({@link
- * #yieldBytes}).
+ * <p>The cache shrinks, down to an eighth of its budget, while other components need the heap
+ * ({@link #yieldBytes}).
  *
  * <p>A table outside the heap maps a revision to its place ({@link CacheSlots}). Its entries are
  * single words, so readers see an old or a new one, never a mixture. Each record begins with its
@@ -63,13 +63,13 @@ public final class ValueCache implements AutoCloseable {
 
   /** An array of records. */
   private static final class Chunk {
-    /** Counts up and wraps around. */
+    /** The chunk's sequence number, which wraps around. */
     final int number;
 
     /**
-     * Empty once the chunk has been dropped. The collector can then free the array at once, without
-     * first finding that this object, which may be in the old generation, is garbage. Readers load
-     * it once and see the old array or none.
+     * The array of records; empty once the chunk has been dropped. The collector can then free the
+     * array at once, without first finding that this object, which may be in the old generation, is
+     * garbage. Readers load it once and see the old array or none.
      */
     byte[] data;
 
@@ -187,7 +187,10 @@ public final class ValueCache implements AutoCloseable {
     return chunkBytesHeld + chunkBytes + slots.bytes() > limitBytes;
   }
 
-  /** Yields {@code bytes} of the budget to other uses. It replaces the amount yielded before. */
+  /**
+   * Yields {@code bytes} of the budget to other uses. This amount replaces the amount yielded
+   * before.
+   */
   public synchronized void yieldBytes(long bytes) {
     limitBytes = Math.max(budgetBytes / 8, budgetBytes - bytes);
     dropToLimit(slots);
@@ -281,7 +284,7 @@ public final class ValueCache implements AutoCloseable {
 
   private boolean mayAdd(int capacity) {
     long bytes = chunkBytesHeld + capacity;
-    // An eighth more than the demand, because records do not fill their arrays to the end.
+    // Allow an eighth more than the demand, because records do not fill their arrays to the end.
     boolean isOfUse = bytes <= UNREAD_BYTES_MAX || chunkBytesHeld <= demandBytes + demandBytes / 8;
     return isOfUse && bytes + slots.bytes() <= limitBytes;
   }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A damaged object is bypassed if an older base or an overlapping delta allows that. Otherwise
  * the reader names the object, and the last revision before the target that it has actually read.
- * It never returns another state than the requested one.
+ * It never returns a state other than the requested state.
  *
  * <p><b>Blocking.</b> Methods block on the object store. <b>Failure.</b> {@link ArchiveException}
  * if the archive lacks the state; other {@link IOException}s if the store cannot be reached.
@@ -190,7 +190,8 @@ public final class ArchiveReader {
     if (before != null && before.to().index() >= delta.from().index()) {
       return before.to();
     }
-    // The delta that ends at this point has expired or is missing. A base may tell its time.
+    // The delta that ends at this point has expired or is missing. A base that ends here may still
+    // give the point's time.
     boolean reachedEarlier =
         listed.segments().stream()
             .anyMatch(other -> other.to().equals(delta.from()) && other.millis() <= millis);

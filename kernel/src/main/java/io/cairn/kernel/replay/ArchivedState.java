@@ -45,7 +45,7 @@ public final class ArchivedState implements AutoCloseable {
     this.index = index;
   }
 
-  /** Makes the first of {@code passes}. */
+  /** Reads the state in a first pass, which it takes from {@code passes}. */
   static ArchivedState read(Supplier<Replay> passes) throws IOException {
     Replay replay = passes.get();
     KeyIndex index = new KeyIndex();
@@ -147,7 +147,10 @@ public final class ArchivedState implements AutoCloseable {
       return revision();
     }
 
-    /** The rule of {@link io.cairn.kernel.index.IndexCompaction}. */
+    /**
+     * Whether a record survives the compaction, by the rule of
+     * {@link io.cairn.kernel.index.IndexCompaction}.
+     */
     private boolean survives(RevisionKey at, Bytes record, IndexView keys) {
       if (at.main() > floor || at.tombstone()) {
         return at.main() >= floor;

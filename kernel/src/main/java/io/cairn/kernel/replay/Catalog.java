@@ -54,7 +54,9 @@ public final class Catalog {
     return segments;
   }
 
-  /** The objects among the bases and deltas whose names Cairn has not made. They are ignored. */
+  /**
+   * The objects among the bases and deltas whose names are not in Cairn's format. They are ignored.
+   */
   public List<String> foreign() {
     return foreign;
   }
@@ -70,7 +72,7 @@ public final class Catalog {
         Range range = new Range(revision, segment.millis(), revision, segment.millis());
         long covered =
             segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
-        // A delta of changes is exact from the first reachable point within it.
+        // A delta of changes can restore every revision from the first reachable point within it.
         while (!ranges.isEmpty()
             && ranges.getLast().lastRevision() + 1
                 >= Math.min(covered + 1, range.firstRevision())) {
@@ -94,7 +96,7 @@ public final class Catalog {
   }
 
   /**
-   * Plans the way to {@code target} from the newest base before it. An older base cannot lead
+   * Plans the chain to {@code target} from the newest base before it. An older base cannot lead
    * further, because its deltas pass the newer base.
    *
    * @param target its index is {@link Long#MAX_VALUE} for the last state with its revision

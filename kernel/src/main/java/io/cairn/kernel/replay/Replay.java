@@ -224,7 +224,10 @@ final class Replay {
     }
   }
 
-  /** Ends before {@code next}, which supplies the time if the last records had none. */
+  /**
+   * Ends the pass before the item {@code next}, which supplies the time if the last records had
+   * none.
+   */
   private void end(Item.Reached next) {
     require(revision == chain.end().revision(), "its records do not lead to its revision");
     millis = millis < 0 ? next.millis() : millis;
@@ -238,7 +241,10 @@ final class Replay {
     }
   }
 
-  /** Applies a change of a row. It copies the bytes, which would keep a whole object in memory. */
+  /**
+   * Applies a change of a row. It copies the bytes, because a slice would keep a whole object in
+   * memory.
+   */
   private void apply(Mutation mutation) {
     if (!ChangeJournal.TABLES.contains(mutation.table())) {
       return;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class Callers {
   /**
-   * User root always exists while access control is on, and this credential never becomes outdated.
+   * The identity of the member itself. User root always exists while access control is on, and this
+   * credential never becomes outdated.
    */
   private static final Identity SELF = new Identity("root", Long.MAX_VALUE);
 

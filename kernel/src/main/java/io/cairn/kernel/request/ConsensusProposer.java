@@ -25,8 +25,8 @@ public final class ConsensusProposer implements Proposer {
   private static final long APPLY_LAG_MAX = 5000;
 
   /**
-   * From this size on, decoding a request again pays off, because its bytes are then held only
-   * once.
+   * From this size on, a command is decoded again from its payload, so that its bytes are held in
+   * memory only once.
    */
   private static final int LARGE_BYTES = 8 << 10;
 
@@ -57,7 +57,8 @@ public final class ConsensusProposer implements Proposer {
   }
 
   /**
-   * In etcd's format: 16 bits of the member id, 40 bits of the time of start, 8 bits of counter.
+   * The first request id, in etcd's format: 16 bits of the member id, 40 bits of the time of start,
+   * 8 bits of counter.
    */
   static long firstRequestId(long memberId, long startMillis) {
     return memberId << 48 | (startMillis & 0xff_ffff_ffffL) << 8;

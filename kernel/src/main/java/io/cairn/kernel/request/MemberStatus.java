@@ -98,7 +98,7 @@ public final class MemberStatus {
     listeners.add(listener);
   }
 
-  /** Consensus has reported a new leader or term. Apply lane. */
+  /** Called on the apply lane when consensus has reported a new leader or term. */
   public void leadership(Leadership next) {
     if (next.leader() != 0 && next.leader() != leadership.leader()) {
       leaderChanges.increment();

@@ -10,8 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends streams that require a leader when there is none. It checks every election timeout, as etcd
- * does, and acts after the third check without a leader, so an ordinary election ends no stream.
+ * Ends streams that require a leader when there is no leader. It checks every election timeout, as
+ * etcd does, and acts after the third check without a leader, so an ordinary election ends no
+ * stream.
  */
 @ThreadSafe
 public final class NoLeaderNotifier {

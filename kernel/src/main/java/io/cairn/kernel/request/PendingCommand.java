@@ -44,8 +44,8 @@ public final class PendingCommand<R> extends PendingAnswer<R> {
   }
 
   /**
-   * As in etcd, this counts as a success even if the state machine refused the command. Alerts
-   * depend on the metric.
+   * Counts the proposal as a success, as etcd does, even if the state machine refused the command.
+   * Alerts depend on the metric.
    */
   @Override
   void applied() {

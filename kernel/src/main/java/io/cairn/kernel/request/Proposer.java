@@ -20,16 +20,17 @@ public interface Proposer {
    * Proposes {@code command}. Refuses if too many entries are unapplied or the command is too
    * large.
    *
-   * @param room the memory for values that the response reads from the store; if it is not enough,
-   *     the command is executed, and {@link io.cairn.spi.store.Reason.AnswerTooLarge} says so
+   * @param room the memory for values that the response reads from the store; if the memory is not
+   *     enough, the command is still executed, and the caller gets
+   *     {@link io.cairn.spi.store.Reason.AnswerTooLarge}
    * @return completes with the outcome of applying it here, or fails with {@link
    *     io.cairn.spi.store.StoreException}
    */
   <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room);
 
   /**
-   * Proposes a client's command. If the queue is almost full, it is refused when {@code client} is
-   * heavy.
+   * Proposes a client's command. If the queue is almost full, the command is refused if
+   * {@code client} is a heavy user of memory.
    */
   default <R> CompletableFuture<R> propose(
       Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {

@@ -10,8 +10,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Futures that fail with a {@link StoreException} and nothing else, even if one depends on another:
- * composed futures of the JDK fail with a wrapper, which no caller of the store may see.
+ * Futures that fail with a {@link StoreException} and nothing else, even if one future depends on
+ * another. The JDK's composed futures fail with a wrapper exception, which no caller of the store
+ * may see.
  */
 public final class StoreFutures {
   private StoreFutures() {}
@@ -36,8 +37,8 @@ public final class StoreFutures {
   }
 
   /**
-   * Runs a step that completes {@code answer} eventually. An exception fails that future: in a
-   * stage it would be lost, and the caller would wait forever.
+   * Runs a step that completes {@code answer} eventually. An exception fails that future: inside a
+   * stage, the exception would be lost, and the caller would wait forever.
    */
   public static void run(CompletableFuture<?> answer, Runnable step) {
     try {

@@ -22,7 +22,10 @@ public final class TokenBarrier implements Authenticator {
   private final StatePublisher statePublisher;
   private final ReadBarrier barrier;
 
-  /** Calls {@code authenticator} once that entry has been applied, if there is one. */
+  /**
+   * Calls {@code authenticator} once the entry that issued the token has been applied, if there is
+   * such an entry.
+   */
   public TokenBarrier(
       LoginAuthenticator authenticator,
       AccessControl access,

@@ -28,7 +28,7 @@ public final class Backup {
   private static final String META = "meta";
 
   /**
-   * The buckets that are restored, or read for checks, or that describe only the former cluster.
+   * The known buckets. Each is restored, is read for checks, or describes only the former cluster.
    */
   private static final List<String> KNOWN =
       List.of(ALARM, AUTH, ROLES, USERS, "cluster", KEY, LEASE, "members", "members_removed", META);

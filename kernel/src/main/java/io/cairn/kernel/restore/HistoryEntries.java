@@ -14,8 +14,8 @@ import io.cairn.spi.store.KeyValueFormat;
 import java.io.IOException;
 
 /**
- * The records of a backup in revision order. Each is verified to be one that a member could have
- * written.
+ * The records of a backup in revision order. Each record is checked: a member must have been able
+ * to write it.
  *
  * <p>A record without content is the marker that etcdutl writes for {@code --bump-revision}: it
  * counts as a revision but has no key, so it is skipped.
@@ -23,7 +23,8 @@ import java.io.IOException;
 @OnLane("caller")
 final class HistoryEntries {
   /**
-   * No store reaches this revision; a larger one in a backup would leave no room for new revisions.
+   * No store reaches this revision; a larger revision in a backup would leave too few numbers for
+   * new revisions.
    */
   static final long REVISION_MAX = 1L << 62;
 

@@ -66,7 +66,7 @@ public final class Restoration {
   /** Called at intervals with the progress. */
   @FunctionalInterface
   public interface Progress {
-    /** {@code rows} rows with {@code bytes} bytes of keys and values are done. */
+    /** Reports that {@code rows} rows with {@code bytes} bytes of keys and values are done. */
     void at(long rows, long bytes);
   }
 

@@ -6,9 +6,9 @@ import io.cairn.spi.environment.OnLane;
 /**
  * Determines whether a snapshot transfer is faster than the writes to the state.
  *
- * <p>A round sends the records that existed when it began; the next one sends those written
- * meanwhile. If that is less than half as much, the transfer converges; otherwise it does not at
- * this pace.
+ * <p>A round sends the records that existed when it began; the next round sends those written
+ * meanwhile. The transfer converges if a round is less than half as large as the previous round.
+ * Otherwise it does not converge at the current rate.
  */
 @OnLane("snapshot")
 final class ConvergenceMonitor {

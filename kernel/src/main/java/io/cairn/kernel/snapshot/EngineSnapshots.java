@@ -46,7 +46,7 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
   private final Set<OutgoingSnapshot> sending = new LinkedHashSet<>();
 
   /**
-   * Transfers of member {@code self}.
+   * Manages the transfers of member {@code self}.
    *
    * @param committed the committed index that this member knows
    * @param background removes the remains of incoming transfers that will not be resumed
@@ -73,7 +73,10 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
     statePublisher.listen((before, after) -> next.published(after));
   }
 
-  /** Looks for remains of the last run; to be called once consensus has recovered its log. */
+  /**
+   * Looks for remains of a transfer from the member's previous run; to be called once consensus has
+   * recovered its log.
+   */
   public void start() {
     next.start();
   }
@@ -83,7 +86,7 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
     return send(resumeFrom, Scale.bytes(OutgoingSnapshot.PART_BYTES));
   }
 
-  /** Tests choose small parts. */
+  /** Starts to send with a given part size, so that tests can use small parts. */
   SnapshotSource send(Bytes resumeFrom, int partBytes) {
     OutgoingSnapshot source =
         new OutgoingSnapshot(
@@ -135,7 +138,7 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
     return cluster;
   }
 
-  /** Replaces an engine whose content cannot be used by an empty one. */
+  /** Discards an engine whose content cannot be used, and returns an empty engine. */
   StorageEngine openAnew(StorageEngine engine) {
     return next.openAnew(engine);
   }

@@ -97,8 +97,9 @@ final class IncomingSnapshot implements SnapshotSink {
   }
 
   /**
-   * A full disk endangers the member's own log and engine, so its space is released at once. After
-   * another failure the next transfer resumes.
+   * Decides what happens to the engine after a failure. A full disk endangers the member's own log
+   * and engine, so the transfer's space is released at once. After any other failure the next
+   * transfer resumes.
    */
   private static NextEngine.Remains remainsOf(StorageException failure) {
     return failure instanceof StorageException.Full

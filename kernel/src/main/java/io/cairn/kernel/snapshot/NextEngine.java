@@ -42,9 +42,9 @@ final class NextEngine {
   private static final int HEADROOM_PERCENT = 10;
 
   /**
-   * Each refusal reduces the required space by one part in this many. The leader asks once a
-   * second, so the next attempt follows after a quarter of an hour at the latest: the state of the
-   * cluster may have become smaller.
+   * Each refusal reduces the required space by the fraction {@code 1 / SHRINKS_BY}. The leader asks
+   * once a second, so the next attempt follows after a quarter of an hour at the latest: the state
+   * of the cluster may have become smaller.
    */
   private static final int SHRINKS_BY = 10_000;
 
@@ -86,7 +86,7 @@ final class NextEngine {
     this.log = log;
   }
 
-  /** The fate of the engine when a transfer ends without being installed. */
+  /** What happens to the engine when a transfer ends without being installed. */
   enum Remains {
     /** The next transfer resumes in it. */
     KEPT,
@@ -101,7 +101,10 @@ final class NextEngine {
   /** The engine for a transfer, and the progress of an earlier transfer. */
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
-  /** Looks for remains of the last run; to be called once consensus has recovered its log. */
+  /**
+   * Looks for remains of a transfer from the member's previous run; to be called once consensus has
+   * recovered its log.
+   */
   void start() {
     if (home.hasNext()) {
       remainsSince.set(committed.getAsLong());
@@ -253,7 +256,10 @@ final class NextEngine {
     }
   }
 
-  /** Remains only waste space, and the next transfer tries again to remove them. */
+  /**
+   * Logs a failed removal. Remains only waste space, and the next transfer tries again to remove
+   * them.
+   */
   private void logFailedRemoval(StorageException failure) {
     log.warn(
         "failed to remove an interrupted snapshot transfer", field("error", failure.toString()));

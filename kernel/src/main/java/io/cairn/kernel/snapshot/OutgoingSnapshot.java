@@ -37,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 @OnLane("snapshot")
 final class OutgoingSnapshot implements SnapshotSource {
   /**
-   * The size of a part. Parts pass through the young generation of the heap, which large ones would
-   * fill: a member that sends parts of a megabyte collects its whole heap several times a second.
+   * The size of a part. Parts pass through the young generation of the heap, which large parts
+   * would fill: a member that sends parts of a megabyte collects its whole heap several times a
+   * second.
    */
   static final int PART_BYTES = 128 << 10;
 
-  /** The bytes that one call reads in the stage of survivors, whose parts are much smaller. */
+  /** The bytes that one call reads in the survivors stage. The resulting parts are much smaller. */
   private static final long SCAN_BYTES = 4 << 20;
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -83,7 +84,7 @@ final class OutgoingSnapshot implements SnapshotSource {
   private @Nullable StoredNumbers numbers;
   private @Nullable AppliedPoint point;
 
-  /** The entries to send in the stages of survivors and tables. */
+  /** The entries to send in the survivors and tables stages. */
   private @Nullable Cursor entries;
 
   /** The end of the key range in which the receiver may hold records that were removed here. */

@@ -36,16 +36,17 @@
  *
  * <p>The receiver could also <em>lack</em> a record that the cut holds. That cannot happen with one
  * sender. With a second sender it could: the first one may have deleted records that the second one
- * still holds. So a sender resumes another one's transfer only if it has deleted everything below
- * the highest compact revision that the receiver has seen. It then lacks all records that the first
- * one had deleted, because a record that is unreadable at one compact revision is unreadable at a
- * higher one. It must also have reached at least the receiver's revision, or records of the
+ * still holds. So a sender resumes another sender's transfer only if it has deleted everything
+ * below the highest compact revision that the receiver has seen. It then lacks all records that the
+ * first one had deleted, because a record that is unreadable at one compact revision is unreadable
+ * at a higher one. It must also have reached at least the receiver's revision, or records of the
  * receiver would lie beyond its state. Otherwise it starts from the beginning. The receiver refuses
- * a survivor that it lacks and discards what it has, so an error in this reasoning costs a transfer
- * and not a store.
+ * a survivor that it lacks and discards what it has, so an error in this reasoning wastes a
+ * transfer but cannot corrupt a store.
  *
- * <p>At the end the receiver counts and hashes what it has stored and compares. Equal records,
- * compact revisions and tables give equal results, and equal {@code HashKV}.
+ * <p>At the end the receiver counts and hashes what it has stored, and compares the result with the
+ * sender's. Equal records, compact revisions and tables give equal results, and equal
+ * {@code HashKV}.
  *
  * <h2>Memory</h2>
  *

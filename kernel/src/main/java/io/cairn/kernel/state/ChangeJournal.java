@@ -67,7 +67,7 @@ public final class ChangeJournal {
     this.bytesMax = bytesMax;
   }
 
-  /** Records an entry that has changed the compact revision, or {@code rows} of any table. */
+  /** Records an entry that has changed the compact revision or some {@code rows} of any table. */
   public void entryApplied(long index, long revision, long compactRevision, List<Mutation> rows) {
     if (bytesMax > 0) {
       List<Mutation> kept = rows.stream().filter(row -> TABLES.contains(row.table())).toList();
@@ -127,7 +127,10 @@ public final class ChangeJournal {
     return Optional.of(found);
   }
 
-  /** Reads the clock, which never goes back here, and keeps the last batch of a past window. */
+  /**
+   * Reads the clock, without letting the journal's time go backwards. Records the last batch of the
+   * previous window if that window has ended.
+   */
   private void advanceTime() {
     millis = Math.max(millis, time.wallMillis());
     Change last = batchEnd;

@@ -50,7 +50,10 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
     return recordBytes;
   }
 
-  /** A row of users and roles replaces its earlier version, which may be a role of megabytes. */
+  /**
+   * Adds a mutation. A row of users and roles replaces its earlier version, which may be a role of
+   * megabytes.
+   */
   @Override
   public boolean add(Mutation mutation) {
     if (mutation.table().equals(Tables.AUTH)) {

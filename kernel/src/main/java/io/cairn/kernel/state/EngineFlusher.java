@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The committed data is always a prefix: the records of whole entries together with the changes
  * of the small tables and the applied index that belong to them. Only an entry that is too large
- * for one commit is split, and one that is too large for the heap is committed in part before it
- * has ended ({@link #flushAhead}). Such records lie beyond the stored revision: scans of the engine
- * end before them, and recovery removes them. A barrier follows after enough bytes, in the engine
- * or in the consensus log, to be worth its cost; only then may the log be truncated, and a start
- * after a crash reads what follows it into memory.
+ * for one commit is split, and an entry that is too large for the heap is committed in part before
+ * it has ended ({@link #flushAhead}). Such records lie beyond the stored revision: scans of the
+ * engine end before them, and recovery removes them. A barrier follows after enough bytes, in the
+ * engine or in the consensus log, to be worth its cost. Only then may the log be truncated. A start
+ * after a crash reads the entries after the last barrier into memory.
  *
  * <p><b>Threads.</b> {@link #submit}, {@link #makeRoom} and {@link #flushAhead} are called by the
  * lane that publishes. Commits run on the flush lane. If the publishing lane is too far ahead it
@@ -50,8 +50,8 @@ public final class EngineFlusher implements FlushedEngine {
   private static final long MUTATION_BYTES = 256;
 
   /**
-   * See {@link #scheduleBarrier}. Under load, the barriers that are triggered by bytes are more
-   * frequent.
+   * The delay of {@link #scheduleBarrier}. Under load, the barriers that are triggered by bytes are
+   * more frequent.
    */
   private static final long BARRIER_DELAY_NANOS = 5_000_000_000L;
 
@@ -157,7 +157,7 @@ public final class EngineFlusher implements FlushedEngine {
     queuedMutationBytes += bytes;
   }
 
-  /** Commits to the engine on the calling lane while more than the bound is unflushed. */
+  /** Commits to the engine on the calling lane while the unflushed bytes exceed the bound. */
   public void makeRoom() {
     long bytes = recent.unflushedBytes() + queuedMutationBytes;
     if (bytes > options.unflushedBytesMax()) {
@@ -165,7 +165,9 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Whether more than the bound is unflushed if the records end at {@code position}. */
+  /**
+   * Whether the unflushed bytes exceed the bound, given that the records end at {@code position}.
+   */
   public boolean isBehind(long position) {
     return position - recent.flushedPosition() > options.unflushedBytesMax();
   }
@@ -192,15 +194,15 @@ public final class EngineFlusher implements FlushedEngine {
         batch.commit(null, position);
       }
     }
-    // Futures of callers that wait for a flush are completed by the flush lane, which they have
-    // woken.
+    // The flush lane completes the futures of callers that wait for a flush; those callers have
+    // woken it.
   }
 
   /**
-   * Schedules a barrier in five seconds, unless another one comes first. So there is at most one
-   * additional barrier in that time. It follows a compaction: deletions are too small to cause a
-   * barrier by their bytes, but an engine that frees space by merging files can start only after
-   * the deletions are in a file.
+   * Schedules a barrier in five seconds, unless another barrier comes first. So there is at most
+   * one additional barrier in that time. It is called after a compaction: deletions are too small
+   * to cause a barrier by their bytes, but an engine that frees space by merging files can start
+   * only after the deletions are in a file.
    */
   public void scheduleBarrier() {
     long seen = barrierCount;
@@ -246,8 +248,8 @@ public final class EngineFlusher implements FlushedEngine {
 
   /**
    * Continues from a received snapshot, which replaces the current state. Submitted changes that
-   * are not committed yet are part of it already and are dropped. After this returns, there are no
-   * commits to the former engine.
+   * are not committed yet are already part of the snapshot and are dropped. After this returns,
+   * there are no commits to the former engine.
    *
    * @param installed creates the state, whose store holds it durably; the recent log is empty then
    * @return the argument for {@link #installed} after the state has been published
@@ -365,7 +367,7 @@ public final class EngineFlusher implements FlushedEngine {
     RecentCursor cursor = last.recent().fromPosition(recent.flushedPosition());
     EngineBatch batch = new EngineBatch();
     long position = recent.flushedPosition();
-    // The newest state all of whose changes are in the batch or before it.
+    // The newest state whose changes are all in this batch or in earlier batches.
     @Nullable State whole = null;
     for (Unit unit : units) {
       while (position < unit.state().recent().end()) {

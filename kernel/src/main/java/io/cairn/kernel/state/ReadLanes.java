@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The lanes for reads that may block or take long. Callers bound the number of their tasks, and
- * stop between two chunks of a read when its call has ended.
+ * stop between two chunks of a read when the client's call has ended.
  */
 @ThreadSafe
 public final class ReadLanes {

@@ -36,7 +36,7 @@ public final class RevisionPins {
   private final TimeSource time;
   private final long heldBytesMax;
 
-  // Guarded by this. Bounded by the calls in progress, each of which has at most one.
+  // Guarded by this. Bounded by the calls in progress, each of which has at most one pin.
   private final Set<Pin> pins = new LinkedHashSet<>();
 
   /**
@@ -70,10 +70,7 @@ public final class RevisionPins {
     return pin;
   }
 
-  /**
-   * Keeps every revision readable that is readable now. States that are taken later need no other
-   * pin.
-   */
+  /** Pins all revisions that are readable now. States that are taken later need no other pin. */
   public Pin pinAll() {
     return pinAll(_ -> HELD_NANOS_MAX);
   }
@@ -148,7 +145,7 @@ public final class RevisionPins {
     }
 
     /**
-     * Returns normally if the revision can be read in every state that was taken before.
+     * Returns normally if the revision can be read in every state that was taken before this call.
      *
      * @throws StoreException if the pin was revoked and compaction has freed the revision
      */
@@ -158,12 +155,15 @@ public final class RevisionPins {
       }
     }
 
-    /** Whether the revision can be read in every state that was taken before. */
+    /** Whether the revision can be read in every state that was taken before this call. */
     public boolean isKept() {
       return kept;
     }
 
-    /** Moves the pin forward. Its limits begin again once it has caught up with a compaction. */
+    /**
+     * Moves the pin forward. Its time and byte limits are reset once it has caught up with a
+     * compaction.
+     */
     public void advance(long to) {
       synchronized (RevisionPins.this) {
         revision = Math.max(revision, to);

@@ -54,7 +54,10 @@ public final class StateStore {
     return index.tryView(root);
   }
 
-  /** A view of the engine, which stays open until the view is closed; null if retired. */
+  /**
+   * Opens a view of the engine; returns null if the store is retired. The engine stays open until
+   * the view is closed.
+   */
   public @Nullable StorageView tryView() {
     if (!tryUse()) {
       return null;
@@ -92,7 +95,7 @@ public final class StateStore {
     release();
   }
 
-  /** Whether it is retired and the last use has ended. */
+  /** Whether the store is retired and the last use has ended. */
   public boolean isUnused() {
     return uses.get() == 0 && !index.isRead();
   }

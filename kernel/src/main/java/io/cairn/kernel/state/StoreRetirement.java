@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Closes retired stores after their last use, such as a read, backup or hash that began before. It
- * polls for that, so that reads have no additional cost.
+ * Closes retired stores after their last use, such as a read, backup or hash that began before the
+ * store was retired. It polls for the end of the last use, so that reads have no additional cost.
  */
 @ThreadSafe
 public final class StoreRetirement {

@@ -30,8 +30,8 @@ public final class StoredRecords implements RecordReader {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
   /**
-   * A read counts as a scan if it misses at least this many records, and nearly all that it asks
-   * for.
+   * A read counts as a scan if it misses at least this many records, and nearly all of the records
+   * that it requests.
    */
   private static final int SCAN_MISSES_MIN = 32;
 
@@ -43,7 +43,10 @@ public final class StoredRecords implements RecordReader {
   private final SecondaryCache secondary;
   private final Consumer<StorageException.Damaged> whenDamaged;
 
-  /** Any thread that reads counts here; only the spacing matters. */
+  /**
+   * Counts scans on all threads, so that one scan in every few is admitted to a full cache. The
+   * exact value does not matter.
+   */
   private final AtomicInteger scans = new AtomicInteger();
 
   /**
@@ -136,8 +139,9 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Only a compaction removes records, and its revision is published before it removes any. The
-   * apply lane also reads records that are not published yet; it finds those elsewhere.
+   * Checks that no record is missing without a reason. Only a compaction removes records, and its
+   * revision is published before it removes any. The apply lane also reads records that are not
+   * published yet; it finds those elsewhere.
    */
   private void checkNoneMissing(List<Miss> misses, @Nullable Bytes[] found) {
     State state = statePublisher.state();
@@ -156,9 +160,10 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * A scan of more than the cache holds would evict all records that other reads use, at about the
-   * cost of the scan itself. So only some parts of a scan go into a full cache; records that are
-   * read repeatedly get there after a few reads.
+   * Whether the records of a read may evict others. A scan that is larger than the cache would
+   * evict all records that other reads use, and the eviction would cost about as much as the scan
+   * itself. So only some parts of a scan go into a full cache; records that are read repeatedly get
+   * there after a few reads.
    */
   private boolean isWorthEvicting(int misses, int count) {
     return misses < Math.max(Scale.count(SCAN_MISSES_MIN), count - count / 8)

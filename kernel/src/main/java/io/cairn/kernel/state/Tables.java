@@ -9,7 +9,7 @@ import java.util.List;
 
 /** The tables of the engine and the keys of {@link #META}. Part of the stored format. */
 public final class Tables {
-  /** Key history: etcd's revision keys to checksum and encoded key-value. */
+  /** The history of keys. It maps etcd's revision keys to a checksum and the encoded key-value. */
   public static final Table REVISIONS = new Table("revisions", KeyOrder.ASCENDING);
 
   /** Leases by id. */

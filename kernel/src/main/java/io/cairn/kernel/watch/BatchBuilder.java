@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the events of one response, revision by revision.
  *
- * <p>A response ends with a whole revision: after {@link #REVISIONS_MAX} of them, or before the one
- * that would make it larger than {@link #BYTES_MAX}. A single larger revision is one response; for
- * a watcher that allows it, it is split into fragments as in etcd: each takes events while its
- * encoded size stays below the threshold, but at least one. Beyond {@link #WHOLE_BYTES_MAX} it is
- * split for every watcher: a deletion of many keys, with their previous values, can be larger than
- * the heap.
+ * <p>A response ends with a whole revision: after {@link #REVISIONS_MAX} revisions, or before the
+ * revision that would make it larger than {@link #BYTES_MAX}. A single larger revision is one
+ * response. If the watcher allows fragments, that revision is split as in etcd: each fragment takes
+ * at least one event, and takes more while its encoded size stays below the threshold. A revision
+ * beyond {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion of many keys, with their
+ * previous values, can be larger than the heap.
  */
 @OnLane("owner")
 final class BatchBuilder {
@@ -150,8 +150,8 @@ final class BatchBuilder {
   }
 
   /**
-   * The event under the cursor, in the form that {@code target} requested. Only where blocking is
-   * allowed.
+   * The event under the cursor, in the form that {@code target} requested. Call it only where
+   * blocking is allowed.
    */
   Bytes eventFor(Watcher target, EventCursor cursor) {
     return Objects.requireNonNull(event(target, cursor));

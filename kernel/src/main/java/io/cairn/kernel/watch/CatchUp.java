@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Reads events for watchers on a dedicated lane, if they are not in memory or would take too long
  * on the stream's thread.
  *
- * <p>Each stream has at most one read in progress or waiting to be taken. It requests the next one
- * only when its client can take more, and joins the end of the queue each time: so all streams get
+ * <p>Each stream has at most one read in progress or waiting to be taken. It requests the next read
+ * only when its client can take more, and joins the end of the queue each time. So all streams get
  * equal turns, however much they have to catch up on. Watchers that want the same events share the
  * reads ({@link SharedBatches}).
  *
@@ -135,7 +135,7 @@ final class CatchUp {
     }
   }
 
-  /** One batch is always allowed. */
+  /** Whether the batches that were not taken exceed the bound. A single batch is always allowed. */
   private boolean isOverBound() {
     return heldBytes > bytesMax && held.size() > 1;
   }
@@ -200,8 +200,8 @@ final class CatchUp {
   }
 
   /**
-   * Reports a damaged record. The exception must not stop the lane and with it the member, which
-   * the cluster may need for its majority.
+   * Reports a damaged record. The exception must not stop the lane, because that would stop the
+   * member, and the cluster may need the member for its majority.
    */
   private Reason report(StorageException.Damaged damage) {
     flushed.damaged(damage);

@@ -46,7 +46,7 @@ final class ClientStream implements WatchStream {
   private volatile @Nullable Reason ended;
   // Set once, by the stream's thread; the hub's lane stops ticking when it sees it.
   private volatile boolean closed;
-  // Set by the hub's lane. Either nextTick() or close() cancels it, whichever comes second.
+  // Set by the hub's lane. Either nextTick() or close() cancels the tick, whichever runs second.
   private volatile Scheduler.@Nullable Cancellable nextTick;
 
   ClientStream(

@@ -5,11 +5,12 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 
 /**
- * Iterates over events in revision order, from any source. It is on an event, or beyond the last.
+ * Iterates over events in revision order, from any source. The cursor is either on an event or past
+ * the last event.
  */
 @OnLane("owner")
 interface EventCursor extends AutoCloseable {
-  /** Whether it is on an event. */
+  /** Whether the cursor is on an event. */
   boolean isOn();
 
   /** Goes to the next event. */
@@ -31,7 +32,7 @@ interface EventCursor extends AutoCloseable {
   /** The key-value of the event. */
   Bytes keyValue();
 
-  /** The event, as a run of one. */
+  /** The event, encoded as a run that contains only this event. */
   Bytes event();
 
   @Override

@@ -81,7 +81,7 @@ final class HistoryReader {
     for (long revision : revisions) {
       // Consecutive revisions share a cursor, which is already on the next one.
       if (events == null || !events.isOn() || events.main() != revision) {
-        // The first is the oldest: if it is in memory, so are the others.
+        // The first revision is the oldest: if it is in memory, so are the others.
         RecentCursor cursor = view.from(revision);
         if (cursor == null) {
           return null;
@@ -102,8 +102,9 @@ final class HistoryReader {
   }
 
   /**
-   * Searches the revisions from {@code from}, whose first {@code fromSub} changes were sent, to
-   * {@code to}, until the response is full or the builder has visited enough records. May block.
+   * Searches the revisions from {@code from} to {@code to}, until the response is full or the
+   * builder has visited enough records. The first {@code fromSub} changes of {@code from} have
+   * already been sent. May block.
    */
   WatchBatch anywhere(Watcher watcher, long from, int fromSub, long to, BatchBuilder builder) {
     builder.begin(watcher, from, fromSub);
@@ -136,8 +137,9 @@ final class HistoryReader {
   /**
    * Reads the events of a message again. May block.
    *
-   * <p>A compaction since then matters only if it has removed some of them, or previous values that
-   * are part of them. Records never change, so in that case the remaining events have fewer bytes.
+   * <p>A compaction since the first read matters only if it has removed some of the events, or
+   * previous values that they contain. Records never change, so in that case the remaining events
+   * have fewer bytes.
    *
    * @throws StoreException if compaction has removed something
    */
@@ -227,7 +229,7 @@ final class HistoryReader {
   }
 
   /**
-   * A range of the log without filtering, shared by all watchers of everything.
+   * A range of the log without filtering, shared by all watchers of the whole key space.
    *
    * @return null if it is not completely in memory, or if it may have to be split into fragments
    */

@@ -20,7 +20,7 @@ final class RangeTree {
     private final WatcherGroup watchers = new WatcherGroup();
     private @Nullable Node left;
     private @Nullable Node right;
-    // The greatest end of this node and those below; null for the end of all keys.
+    // The greatest end of this node and those below; null if a range is unbounded.
     private @Nullable Bytes reach;
 
     private Node(KeyRange range) {

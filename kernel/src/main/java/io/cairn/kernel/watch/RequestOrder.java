@@ -13,9 +13,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the requests of a stream in order while the caller of one of them is being authenticated,
- * or while the stream is sending messages that no response may interrupt. Holds their responses
- * until the stream sends them.
+ * Keeps the requests of a stream in order while the caller of a request is being authenticated, or
+ * while the stream is sending messages that no response may interrupt. Holds their responses until
+ * the stream sends them.
  */
 @OnLane("caller")
 final class RequestOrder {
@@ -81,7 +81,7 @@ final class RequestOrder {
     paused = true;
   }
 
-  /** Runs the waiting requests, until one of them pauses the others again. */
+  /** Runs the waiting requests, until a request pauses the queue again. */
   void resume() {
     paused = false;
     runHeld();

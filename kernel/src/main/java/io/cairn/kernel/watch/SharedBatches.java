@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("watch-catch-up")
 final class SharedBatches {
-  /** Few enough to be searched one by one. */
+  /** The most batches that are kept: few enough for a linear search. */
   private static final int BATCHES_MAX = 64;
 
   private record Entry(Watcher.Selection selection, long from, WatchBatch batch) {
@@ -93,7 +93,10 @@ final class SharedBatches {
     return entry.batch;
   }
 
-  /** A copy is sent with one write, and keeps no array of the recent log in memory. */
+  /**
+   * Copies the events of a batch into one array. The copy is sent with one write, and keeps no
+   * array of the recent log in memory.
+   */
   private static WatchBatch inOneArray(WatchBatch batch) {
     if (batch.runs().isEmpty()) {
       return batch;

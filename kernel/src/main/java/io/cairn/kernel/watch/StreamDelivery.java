@@ -38,7 +38,10 @@ final class StreamDelivery {
   private final HistoryReader historyReader;
   private final CatchUp catchUp;
 
-  /** A builder per response, because an idle stream must not keep the arrays of its last events. */
+  /**
+   * Creates a builder for each response, because an idle stream must not keep the arrays of its
+   * last events.
+   */
   private final Supplier<BatchBuilder> builders;
 
   private final StreamInbox inbox;
@@ -49,8 +52,8 @@ final class StreamDelivery {
   // Watchers that wait for the catch-up lane, which reads for one watcher of the stream at a time.
   private final LinkedHashSet<Watcher> toFetch = new LinkedHashSet<>();
 
-  // While one of the following three is set, requests wait, because a response must not come in
-  // between.
+  // While one of the following three fields is set, requests wait, because a response must not come
+  // in between.
 
   /**
    * The watcher that has been sent only some fragments of a revision. The rest precedes all other
@@ -159,8 +162,8 @@ final class StreamDelivery {
       if (inbox.isSignalled()) {
         takeSignals();
       }
-      // Read this before the rights: the stream sends only revisions that were published before
-      // they changed.
+      // Read the revision before checking the rights, so that the stream sends only revisions that
+      // were published before the rights changed.
       long published = statePublisher.state().revision();
       AccessView access = rights.unsettled();
       if (access != null && !settle(access)) {
@@ -197,8 +200,8 @@ final class StreamDelivery {
         return null;
       }
     }
-    // Other threads wake the stream only after its queue was empty, so it wakes itself to continue
-    // after other streams have had the thread.
+    // Other threads wake the stream only after its queue was empty, so the stream wakes itself. It
+    // continues after other streams have had their turn on the thread.
     inbox.wake();
     return null;
   }
@@ -228,7 +231,7 @@ final class StreamDelivery {
    * @param published the newest revision whose events may be sent
    */
   private @Nullable WatchMessage advance(Watcher watcher, boolean first, long published) {
-    // Read before the watcher's noted revisions: any that are noted later are above it.
+    // Read this before the watcher's noted revisions, so that any revision noted later is above it.
     long notedUpTo = hub.revision();
     long limit = sweep == null ? published : Math.min(published, sweep.revision());
     StreamInbox.PendingEvents stock = watcher.compacted ? null : inbox.take(watcher, limit);
@@ -291,8 +294,8 @@ final class StreamDelivery {
       ResponseHeader header = memberStatus.header(watchBatch.revision());
       return new WatchMessage.Events(header, watcher.id, watchBatch.runs(), watchBatch.fragment());
     }
-    // A notification of this revision must not follow events of a newer one, which may have been
-    // sent while their batch is still being noted.
+    // A notification of this revision must not follow events of a newer revision. Such events may
+    // have been sent while their batch is still being noted.
     boolean isCurrent = upToDate && watcher.next <= notedUpTo + 1;
     if (watcher.progressDue && isCurrent && watcher.startRevision <= notedUpTo) {
       watcher.progressDue = false;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Everything is guarded by one lock, held for a few operations on arrays. Adding an item wakes
  * the stream, unless it was woken already since its queue was last empty. So a stream whose client
- * does not read costs a number per event and nothing else.
+ * does not read costs one revision number per event and nothing else.
  */
 @ThreadSafe
 final class StreamInbox {
@@ -23,7 +23,7 @@ final class StreamInbox {
    *
    * @param fetched the events that the catch-up lane has read
    * @param to the revision up to which the watcher is catching up
-   * @param noted the revisions with events for it from there on
+   * @param noted the revisions with events for the watcher from {@code to} on
    */
   @SuppressWarnings("ArrayRecordComponent") // Made for one reader; never compared.
   record PendingEvents(@Nullable WatchBatch fetched, long to, long[] noted) {}
@@ -32,8 +32,8 @@ final class StreamInbox {
    * The data that has not been sent to the client yet.
    *
    * @param slowWatchers the watchers that are catching up on history
-   * @param revisions the revisions that are noted for the other watchers; one for a watcher of
-   *     everything
+   * @param revisions the revisions that are noted for the other watchers; a watcher of the whole
+   *     key space counts as one revision
    */
   record Backlog(int slowWatchers, long revisions) {}
 
@@ -70,7 +70,7 @@ final class StreamInbox {
 
   /**
    * The next watcher in the queue, or null. If there is none, the next item that is added wakes the
-   * stream again, unless {@link #isSignalled} already.
+   * stream again, unless {@link #isSignalled} is already true.
    */
   @Nullable Watcher poll() {
     synchronized (lock) {
@@ -284,7 +284,8 @@ final class StreamInbox {
   }
 
   /**
-   * The apply lane: {@code revision} has events for {@code watcher}. Under the hub's lock.
+   * Notes that {@code revision} has events for {@code watcher}. Called on the apply lane, under the
+   * hub's lock.
    *
    * @return whether the stream has to be woken, which the caller does when it holds no lock
    */
@@ -299,8 +300,8 @@ final class StreamInbox {
   }
 
   /**
-   * The apply lane: any of the revisions {@code from} to {@code to} may have events for {@code
-   * watcher}. Under the hub's lock.
+   * Notes that any of the revisions {@code from} to {@code to} may have events for {@code watcher}.
+   * Called on the apply lane, under the hub's lock.
    *
    * @return whether the stream has to be woken, which the caller does when it holds no lock
    */
@@ -314,7 +315,10 @@ final class StreamInbox {
     }
   }
 
-  /** The catch-up lane: delivers events. False if the watcher does not need them any more. */
+  /**
+   * Delivers events, on the catch-up lane. Returns false if the watcher does not need them any
+   * more.
+   */
   boolean fetched(Watcher watcher, WatchBatch watchBatch) {
     boolean wakes;
     synchronized (lock) {
@@ -334,8 +338,8 @@ final class StreamInbox {
   }
 
   /**
-   * The catch-up lane: events were dropped before the stream took them. The watcher requests them
-   * again at its turn.
+   * Called on the catch-up lane when events were dropped before the stream took them. The watcher
+   * requests them again at its turn.
    */
   @SuppressWarnings(
       "ReferenceEquality") // Compared by identity, because an equal batch may have been read later.
@@ -395,7 +399,10 @@ final class StreamInbox {
     return fetching == watcher;
   }
 
-  /** A cancelled watcher stays in memory until it has left the queue. */
+  /**
+   * Releases the memory of a cancelled watcher. The watcher stays in memory until it has left the
+   * queue.
+   */
   private void releaseIfUnused(Watcher watcher) {
     if (watcher.gone && !watcher.queued) {
       charge.add(-watcher.chargedBytes);

@@ -78,7 +78,7 @@ final class StreamRequests {
             if (callers.view() == view) {
               createAs(identity, request);
             } else {
-              // Users have changed meanwhile, so the identity would be rejected as outdated.
+              // The users have changed meanwhile, so the identity would be rejected as outdated.
               create(request);
             }
           }

@@ -11,18 +11,18 @@ import java.util.List;
  * @param revision the last revision among them
  * @param next the first revision that has not been searched completely
  * @param nextSub how many changes of that revision have been searched
- * @param fragment whether the response continues there
+ * @param fragment whether the response continues in a further fragment
  * @param compactedAt the compact revision if it lies above the first revision to be read, else 0
  */
 record WatchBatch(
     List<Bytes> runs, long revision, long next, int nextSub, boolean fragment, long compactedAt) {
 
-  /** No events before {@code next}. */
+  /** A batch that says that there are no events before {@code next}. */
   static WatchBatch nothing(long next) {
     return new WatchBatch(List.of(), 0, next, 0, false, 0);
   }
 
-  /** Compaction has overtaken the watcher. */
+  /** A batch that says that compaction has overtaken the watcher. */
   static WatchBatch compacted(long compactRevision) {
     return new WatchBatch(List.of(), 0, 0, 0, false, compactRevision);
   }

@@ -43,9 +43,9 @@ final class WatchHub {
   private final Set<ClientStream> streams = new LinkedHashSet<>();
   private boolean closed;
 
-  // The last revision that has been noted. Written by the apply lane after noting it. So if a
-  // thread reads it and then finds no revision noted with a watcher, the watcher has no events up
-  // to here.
+  // The last revision that has been noted. The apply lane writes this field after noting the
+  // revision. So if a thread reads it and then finds no revision noted with a watcher, the watcher
+  // has no events up to that revision.
   private volatile long revision;
 
   // Owned by the apply lane: the state of access control that streams know of.
@@ -115,16 +115,16 @@ final class WatchHub {
   }
 
   /**
-   * Registers and starts a watcher: it is notified of every revision after the returned one. On its
-   * stream's thread.
+   * Registers and starts a watcher: it is notified of every revision after the returned revision.
+   * Called on the thread of the watcher's stream.
    *
    * @return the revision that was published when it was registered
    */
   long add(Watcher watcher) {
     synchronized (lock) {
       registry.add(watcher);
-      // A batch that is published already and not noted yet waits for the lock, and its revisions
-      // are not after this one. A batch that is published later is noted later.
+      // A batch that is published but not yet noted waits for the lock, and has no revision above
+      // `now`. A batch that is published later is noted later.
       long now = statePublisher.state().revision();
       watcher.stream.inbox().begin(watcher, now);
       return now;
@@ -207,7 +207,9 @@ final class WatchHub {
     }
   }
 
-  /** Makes watchers catch up on revisions that cannot be noted, and collects their streams. */
+  /**
+   * Makes watchers catch up on revisions that cannot be noted, and collects the streams to wake.
+   */
   private record Gap(long from, long to, List<StreamInbox> streams) implements Consumer<Watcher> {
     @Override
     public void accept(Watcher watcher) {

@@ -32,7 +32,10 @@ final class WatchRights {
   /** The state of access control in which every watcher was permitted. */
   private @Nullable AccessView settled;
 
-  /** Null if every watcher so far was created while access control was off. */
+  /**
+   * The identity of the caller; null if every watcher so far was created while access control was
+   * off.
+   */
   private @Nullable Identity identity;
 
   /** The user's record at the time of authentication, if the caller has a token. */

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Everything below {@link #next} has been sent. While {@code next < liveFrom} the watcher is
  * catching up, and the revisions between the two are searched. From {@link #liveFrom} on, the apply
- * lane notes the numbers of the revisions that have events for it. It notes at most {@link
- * #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the numbers are
- * dropped and the watcher catches up again. For a watcher of everything no numbers are noted: every
- * published revision has events for it.
+ * lane notes the numbers of the revisions that have events for it. It notes at most
+ * {@link #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the
+ * numbers are dropped and the watcher catches up again. For a watcher of the whole key space no
+ * numbers are noted: every published revision has events for it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
  */
@@ -25,7 +25,10 @@ final class Watcher {
   /** The memory of a watcher and its entries in the registries, without its keys. */
   private static final int WATCHER_BYTES = 448;
 
-  /** An array of this length is part of {@link #WATCHER_BYTES}. */
+  /**
+   * The minimum length of the array of noted revisions. Its memory is included in
+   * {@link #WATCHER_BYTES}.
+   */
   private static final int NOTED_MIN = 4;
 
   static final long[] NOTHING_NOTED = {};
@@ -57,7 +60,9 @@ final class Watcher {
   /** Whether the stream's queue holds the watcher. */
   boolean queued;
 
-  /** Whether the catch-up lane is reading for it; the stream's thread skips the watcher. */
+  /**
+   * Whether the catch-up lane is reading for this watcher; the stream's thread skips the watcher.
+   */
   boolean fetching;
 
   /** The events that the catch-up lane has read. */
@@ -69,7 +74,7 @@ final class Watcher {
   private long[] noted = NOTHING_NOTED;
   private int notedFirst;
   private int notedCount;
-  // The first number that was dropped; 0 if none was.
+  // The first noted revision that was dropped; 0 if none was.
   private long forgottenFrom;
   private long newestNoted;
 
@@ -180,7 +185,7 @@ final class Watcher {
     return notedCount;
   }
 
-  /** Whether numbers were dropped, so that the watcher has to catch up. */
+  /** Whether noted revisions were dropped, so that the watcher has to catch up. */
   boolean hasForgotten() {
     return forgottenFrom != 0;
   }
@@ -192,8 +197,8 @@ final class Watcher {
   }
 
   /**
-   * Drops the noted numbers and catches up on everything published up to {@code revision} instead.
-   * On the stream's thread.
+   * Drops the noted revisions and catches up on everything published up to {@code revision}
+   * instead. On the stream's thread.
    */
   void catchUpTo(long revision) {
     if (next >= liveFrom) {
@@ -207,7 +212,7 @@ final class Watcher {
     liveFrom = Math.max(liveFrom, revision + 1);
   }
 
-  /** The noted numbers up to {@code limit}, in a new array. */
+  /** The noted revisions up to {@code limit}, in a new array. */
   long[] copyNoted(long limit) {
     int count = notedCount;
     while (count > 0 && notedAt(count - 1) > limit) {
@@ -220,7 +225,7 @@ final class Watcher {
     return copy;
   }
 
-  /** Drops the noted numbers below {@code revision}. */
+  /** Drops the noted revisions below {@code revision}. */
   void dropNotedBelow(long revision) {
     while (notedCount > 0 && notedAt(0) < revision) {
       notedFirst = (notedFirst + 1) & (noted.length - 1);

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watchers by range: those of single keys in a map, those of ranges in a tree, and those of
- * everything in a list. Guarded by the hub's lock.
+ * The watchers by range: watchers of single keys in a map, watchers of ranges in a tree, and
+ * watchers of the whole key space in a list. Guarded by the hub's lock.
  */
 final class WatcherRegistry {
   // Iterated only where the order does not matter.
@@ -55,7 +55,7 @@ final class WatcherRegistry {
     }
   }
 
-  /** Visits the watchers of everything. */
+  /** Visits the watchers of the whole key space. */
   void forEachOfEverything(Consumer<Watcher> action) {
     everything.forEach(action);
   }

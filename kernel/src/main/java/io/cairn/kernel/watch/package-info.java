@@ -15,8 +15,8 @@
  *   <tr><td>catching up</td><td>live</td><td>everything up to the revision from which the apply
  * lane
  *       notes numbers has been searched</td></tr>
- *   <tr><td>live</td><td>catching up</td><td>128 numbers wait, or a record has left
- * memory</td></tr>
+ *   <tr><td>live</td><td>catching up</td><td>128 noted revisions are pending, or a record has left
+ *   memory</td></tr>
  *   <tr><td>catching up</td><td>compacted</td><td>compaction has overtaken it</td></tr>
  *   <tr><td>any</td><td>gone</td><td>it was cancelled, or its stream has ended</td></tr>
  * </table>
@@ -24,8 +24,8 @@
  * <p><b>Locks.</b> The hub's lock guards the registry of watchers: held by the apply lane while it
  * notes one batch, and while a watcher is added or removed. A stream's lock guards the noted
  * numbers and the queue of watchers with events to send: held for a few array operations, possibly
- * inside the hub's. Nothing is read or encoded under either, and only the client's memory account
- * is called.
+ * inside the hub's. Nothing is read or encoded under either lock, and the only outside code that is
+ * called is the client's memory account.
  *
  * <p>Knows published state, the recent log and the engine's table of revisions; knows nothing of
  * requests other than watches, of how messages are encoded or how records are created.
