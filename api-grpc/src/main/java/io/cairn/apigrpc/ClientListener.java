@@ -28,7 +28,7 @@ final class ClientListener {
   /** The heap that an idle connection takes: channel, handlers and a full header table. */
   private static final int PLAIN_BYTES = 4 << 10;
 
-  /** The heap that an idle connection takes if it uses TLS. */
+  /** The heap memory of an idle connection that uses TLS. */
   private static final int TLS_BYTES = 12 << 10;
 
   private final EventLoops loops;
@@ -75,7 +75,7 @@ final class ClientListener {
   }
 
   /**
-   * Has {@code server} bind {@code address}.
+   * Makes {@code server} bind {@code address}.
    *
    * @param serverBytes the heap that the server adds to an idle connection
    */
@@ -98,7 +98,7 @@ final class ClientListener {
         });
   }
 
-  /** A handler that runs {@code action} when it is added to a pipeline, and then leaves it. */
+  /** A handler that runs {@code action} when it is added to a pipeline, and then removes itself. */
   static ChannelHandler once(Consumer<Channel> action) {
     return new ChannelInitializer<>() {
       @Override

@@ -67,7 +67,7 @@ final class EventLoops {
     return address.socket().isPresent() ? UnixSocket.newListener() : listeners.get();
   }
 
-  /** Stops the loops once their connections have closed, and waits for that. */
+  /** Stops the loops once their connections have closed, and waits until they have stopped. */
   void stop() {
     Future<?> acceptorsEnd = acceptors.shutdownGracefully(0, 5, TimeUnit.SECONDS);
     Future<?> workersEnd = workers.shutdownGracefully(0, 5, TimeUnit.SECONDS);

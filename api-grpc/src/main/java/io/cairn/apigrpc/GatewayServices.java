@@ -137,7 +137,7 @@ public final class GatewayServices {
     return StatusMapping.of(refusal.reason());
   }
 
-  /** The text that etcd's clients get when the store fails with {@code failure}. */
+  /** The error message that etcd's clients get when the store fails with {@code failure}. */
   public static String textOf(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null

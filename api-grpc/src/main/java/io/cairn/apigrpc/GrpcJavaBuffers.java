@@ -19,8 +19,8 @@ final class GrpcJavaBuffers {
   private GrpcJavaBuffers() {}
 
   /**
-   * Holds incomplete frames and header blocks, and charges them. Netty's decoder would hold them
-   * where they cannot be counted.
+   * Holds incomplete frames and header blocks, and charges them to the connection. In Netty's
+   * decoder, their memory could not be counted.
    */
   @OnLane("event loop of the connection")
   static final class Input extends ByteToMessageDecoder {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * streams and the requests that grpc-java buffers.
  *
  * <p>The server has a direct executor, so grpc-java starts a call while it reads the headers of the
- * stream. That is how a call finds its stream.
+ * stream. A new call therefore belongs to the stream whose headers are being read.
  */
 @OnLane("event loop of the connection")
 final class GrpcJavaConnection extends Http2FrameListenerDecorator {
@@ -229,7 +229,7 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
       if (service == null || service.isClosed()) {
         return false;
       }
-      // grpc-java would reset the stream. Clients know etcd's status for this case.
+      // grpc-java would reset the stream of an oversized message, but clients expect etcd's status.
       long length =
           !hasData && data.readableBytes() >= PREFIX_BYTES
               ? data.getUnsignedInt(data.readerIndex() + 1)

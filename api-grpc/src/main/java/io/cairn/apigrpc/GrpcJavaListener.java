@@ -79,7 +79,7 @@ final class GrpcJavaListener {
 
   /**
    * Makes {@code engines} choose HTTP/1.1 for clients that offer it. grpc-java refuses the requests
-   * of browsers and scrapers on HTTP/2, and gRPC clients offer nothing else.
+   * of browsers and scrapers on HTTP/2, and gRPC clients offer only HTTP/2.
    */
   static TlsEngines preferringHttp1(TlsEngines engines) {
     return new TlsEngines() {
@@ -137,14 +137,15 @@ final class GrpcJavaListener {
             .channelFactory(() -> socket)
             .withOption(ChannelOption.SO_BACKLOG, ClientListener.BACKLOG)
             .withChildOption(ChannelOption.ALLOCATOR, Http2Handler.ALLOCATOR)
-            .withChildOption(ChannelOption.SO_KEEPALIVE, null) // TcpKeepAlive sets it for TCP only.
+            // TcpKeepAlive sets SO_KEEPALIVE, for TCP connections only.
+            .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             .directExecutor()
             .fallbackHandlerRegistry(new Methods())
             // HTTP/1.1 connections never complete grpc-java's handshake.
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
             .flowControlWindow(WINDOW_BYTES)
             .maxInboundMetadataSize(HEADER_BYTES_MAX)
-            // Between the two limits, a call is refused with etcd's text instead of a reset.
+            // A message of up to twice the limit is refused with etcd's error instead of a reset.
             .maxInboundMessageSize(
                 Math.clamp(2L * environment.messageBytesMax(), 1, Integer.MAX_VALUE))
             .maxConcurrentCallsPerConnection(
@@ -172,7 +173,7 @@ final class GrpcJavaListener {
       Function<Channel, List<ChannelHandler>> http2 =
           _ -> List.of(once(connection -> GrpcJavaConnection.serve(connection, grpc, environment)));
       return once(connection -> {
-        // That handler would hold back the output of TLS and of HTTP/1.1.
+        // grpc-java's buffering handler would hold back the output of TLS and of HTTP/1.1.
         InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(connection);
         acceptor.accept(connection, ProtocolDetector.before(startup, http2, frontend));
       });

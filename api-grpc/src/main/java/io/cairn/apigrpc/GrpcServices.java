@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
  * Server server = InProcessServerBuilder.forName("etcd").addServices(etcd.definitions()).build();
  * }
  *
- * <p>Callers log in with tokens; the certificates of the application's server name no user. The
+ * <p>Callers log in with tokens; client certificates on the application's server do not identify users. The
  * application's server limits connections, calls and the size of requests. Watchers, decoded
  * requests and unsent responses may take an eighth of the heap.
  *
@@ -124,7 +124,9 @@ public final class GrpcServices implements AutoCloseable {
     return bridged.build();
   }
 
-  /** Each call has an account of its own, because grpc-java does not tell its connection. */
+  /**
+   * Starts a call with its own memory account, because grpc-java does not reveal the connection.
+   */
   private synchronized ServerCall.Listener<Bytes> start(
       ServerCallHandler<Bytes, Reply> handler, ServerCall<Bytes, Reply> call, Metadata headers) {
     if (isClosed) {

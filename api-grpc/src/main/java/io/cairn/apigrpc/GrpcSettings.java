@@ -16,14 +16,14 @@ import io.netty.util.concurrent.Ticker;
  *
  * @param eventLoops how many threads serve connections, at least one
  * @param responseBytesMax the memory limit for large responses in flight, at least one byte; each
- *     takes heap memory and buffers outside of it. A single response may take twice that. Responses
+ *     takes heap memory and buffers outside the heap. A single response may take twice the limit. Responses
  *     that are sent in parts are not counted; their number is bounded by the memory for two parts
  *     of each. Watch streams may take the same amount again, half of it on the heap and half in
- *     buffers outside of it
+ *     buffers outside the heap
  * @param requestBytesMax the memory limit for large requests in flight, at least one byte; flow
  *     control holds further ones back. A single request may be larger
  * @param stalledMillis the time after which a client that does not read its response is cut off, if
- *     other calls wait for its slot; this may take up to twice as long. The same applies to a
+ *     other calls wait for its slot; detection may take up to twice as long. The same applies to a
  *     client that does not send the rest of a large request while others wait
  */
 public record GrpcSettings(
@@ -33,10 +33,11 @@ public record GrpcSettings(
   private static final long REQUEST_BYTES_MAX = 16L << 20;
 
   /**
-   * The default settings. There are two loops: one limits reads to a single core, and more gain
-   * little on small machines. Responses get an eighth of the heap. Requests get half as much,
-   * because a leader may hold those of all members at once. A client that reads takes a part in far
-   * less than a second, so one that has read nothing for ten seconds is suspended or dead.
+   * The default settings. There are two loops: a single loop limits reads to one core, and more
+   * than two gain little on small machines. Responses get an eighth of the heap. Requests get half
+   * as much, because a leader may hold the requests of all members at once. An active client reads
+   * a part in far less than a second, so a client that has read nothing for ten seconds is
+   * suspended or dead.
    */
   public static GrpcSettings standard() {
     long heapBytes = Runtime.getRuntime().maxMemory();

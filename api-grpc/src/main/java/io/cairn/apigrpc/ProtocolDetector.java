@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The server must not send anything before the protocol is known, and HTTP/2 would send its
  * settings at once.
  *
- * <p>While the member is starting, the settings also wait for a first request. gRPC clients send
- * none before they have the settings, and use other members meanwhile, as they do with etcd. Probes
+ * <p>While the member is starting, the settings are also delayed until the first request. gRPC clients send no request before they have the settings, and use other members meanwhile, as they do with etcd. Probes
  * and scrapers send their request at once.
  */
 @OnLane("event loop of the connection")
@@ -86,7 +85,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (!Http2Handler.isOfNetwork(cause)) {
-      context.fireExceptionCaught(cause); // This is more than a port probe disconnecting.
+      context.fireExceptionCaught(cause); // Report all but network errors.
     }
     var _ = context.close();
   }
@@ -100,7 +99,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
       first = read;
     }
     if (first.isReadable() && !isPrintable(first.getByte(first.readerIndex()))) {
-      var _ = context.close(); // No request of any HTTP version begins like that.
+      var _ = context.close(); // No request of any HTTP version begins with an unprintable byte.
       return;
     }
     int known = Math.min(first.readableBytes(), HTTP2.length);
@@ -164,7 +163,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     if (stopWaiting != null) {
       stopWaiting.run();
     }
-    // Not empty only if the connection ended before the protocol was known.
+    // The buffer has data only if the protocol was never detected.
     first.release();
     first = Unpooled.EMPTY_BUFFER;
   }

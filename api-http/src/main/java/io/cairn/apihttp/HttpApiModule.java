@@ -23,7 +23,7 @@ public interface HttpApiModule {
   @Binds
   HttpFrontend bind(HttpApi api);
 
-  /** Such a component may provide its own settings. */
+  /** A component without a server may provide its own settings. */
   @BindsOptionalOf
   HttpSettings settings();
 }

@@ -78,7 +78,7 @@ public final class HttpPlugin implements ExtensionPlugin {
         settings.addresses("listen-metrics-urls"));
   }
 
-  /** The API as the gRPC transport and the peer network find it. */
+  /** Exposes the API to the gRPC transport and the peer network. */
   private static final class Served implements Extension, HttpFrontend, PeerHttpEndpoints {
     private final HttpApi api;
 

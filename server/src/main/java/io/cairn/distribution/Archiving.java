@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Starts and stops the continuous backup of a member. */
 final class Archiving {
-  /** The limit for one request. An object of the usual size then needs at least 200 KiB/s. */
+  /** The timeout of one request. An object of the usual size then needs at least 200 KiB/s. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
   /** How long a stopping member waits for the upload of its last changes. */

@@ -24,8 +24,8 @@ record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assemb
   }
 
   /**
-   * A component that provides the server names its plugins only after the options are read. The
-   * options are therefore those of the plugins on the class path.
+   * Creates an assembler that accepts the options of the plugins on the class path. A component
+   * that provides the server names its own plugins only after the options have been read.
    */
   static Assembler of(Main.Assembly assembly) {
     return new Assembler(

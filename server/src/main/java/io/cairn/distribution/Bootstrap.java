@@ -204,7 +204,10 @@ final class Bootstrap {
     }
   }
 
-  /** A member that responds may not know this one yet, so the others are asked, too. */
+  /**
+   * Joins a running cluster. A member that responds may not know the new member yet, so the other
+   * members are asked too.
+   */
   private Outcome join(List<String> own) throws StartException {
     StartException refusal = null;
     List<String> silent = new ArrayList<>();

@@ -106,7 +106,10 @@ final class BoundParts {
     return all;
   }
 
-  /** Whether the component has bound this transport, which then chooses its own addresses. */
+  /**
+   * Whether the component has bound this transport directly. Such a transport chooses its own
+   * addresses.
+   */
   static boolean isBound(Plugin plugin) {
     return plugin instanceof BoundTransport;
   }

@@ -38,7 +38,9 @@ final class ClientService {
   private final ServerMetrics metrics;
   private final MemberParts parts;
 
-  /** The first one serves the client URLs. The list is empty until {@link #listen}. */
+  /**
+   * The first listener serves the client URLs. The list is empty until {@link #listen} is called.
+   */
   private final List<Listener> listeners = new ArrayList<>();
 
   @Inject

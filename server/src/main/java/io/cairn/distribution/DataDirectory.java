@@ -37,7 +37,10 @@ final class DataDirectory implements AutoCloseable {
   private static final int REQUEST_ELECTIONS = 2;
   private static final int REQUEST_MILLIS = 5_000;
 
-  /** The sender also pauses in favour of clients, so this rate is reached only when it is idle. */
+  /**
+   * The rate limit for sending a snapshot. The sender also pauses in favour of clients, so it
+   * reaches this rate only on an idle member.
+   */
   private static final long SNAPSHOT_BYTES_PER_SECOND_MAX = 1L << 30;
 
   private final ServerConfig config;
@@ -165,8 +168,8 @@ final class DataDirectory implements AutoCloseable {
 
   /**
    * Records the first start of a new member, once it has a log. A start that fails earlier leaves a
-   * directory on which nothing depends, so the next one may have other options. This must be called
-   * before other members or clients can reach this one.
+   * directory on which nothing depends, so the next start may use other options. This must be called
+   * before other members or clients can reach this member.
    *
    * @throws StartException if the directory cannot be written
    */
@@ -211,9 +214,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Whether the rest of a member whose backend is not durable can be removed. Its log would restore
-   * only a part of the state, or nothing after log compaction. The log of a member of a cluster is
-   * kept, because it holds votes and acknowledged entries.
+   * Whether the remaining files of a member whose backend is not durable can be removed. Its log
+   * would restore only a part of the state, or nothing after log compaction. The log of a member of
+   * a cluster is kept, because it holds votes and acknowledged entries.
    */
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
       throws IOException {
@@ -222,7 +225,10 @@ final class DataDirectory implements AutoCloseable {
     return foundsAlone && found.backend().equals(backend) && !stoppedMember.hasMetOthers(disk);
   }
 
-  /** The members that this one learned of when it joined; only at its first start. */
+  /**
+   * The members that this member learned of when it joined. They are available only at its first
+   * start.
+   */
   List<Member> joinedMembers() {
     return joinedMembers;
   }

@@ -20,7 +20,10 @@ public interface Distribution {
   /** The plugins, usually from a Dagger component that lists their modules. */
   Set<Plugin> plugins();
 
-  /** The first distribution on the class path. Without one, all plugins on the class path. */
+  /**
+   * Returns the first distribution on the class path. If there is none, the result has all plugins
+   * on the class path.
+   */
   static Distribution installed() {
     ClassLoader classes = Distribution.class.getClassLoader();
     return ServiceLoader.load(Distribution.class, classes)

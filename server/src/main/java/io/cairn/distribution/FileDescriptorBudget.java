@@ -9,7 +9,7 @@ import io.cairn.spi.storage.StorageOptions;
  * files and exits, so clients get only the descriptors that the other parts never need.
  *
  * @param clients how many connections clients may have
- * @param peers how many connections other members may have to this one
+ * @param peers how many connections other members may open to this member
  * @param engineFiles how many data files a storage engine may keep open
  */
 record FileDescriptorBudget(int clients, int peers, int engineFiles) {

@@ -11,8 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Determines which members found a member's cluster: from the configuration, or by the discovery
- * that it names.
+ * Determines the founding members of a cluster, from the configuration or by the configured discovery method.
  *
  * @param name the member's name
  * @param origin the configured origin

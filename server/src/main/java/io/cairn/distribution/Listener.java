@@ -24,7 +24,10 @@ final class Listener {
   private final TransportOptions options;
   private List<InetSocketAddress> bound = List.of();
 
-  /** Errors name {@code origin} as the place where the addresses are configured. */
+  /**
+   * Creates a listener. Its errors name {@code origin} as the setting that configures the
+   * addresses.
+   */
   Listener(
       String name,
       String origin,

@@ -122,7 +122,7 @@ public final class Main {
       if (acceptsTls) {
         signal.onHangup(server::refreshCertificates);
       }
-      // A full collection promotes the objects of the start, before requests would wait for that.
+      // A full GC promotes the startup objects now, so that no request waits for that later.
       if (!server.start(signal.received(), System::gc).isEmpty()) {
         SystemdNotifier.tellReady(System.getenv(SystemdNotifier.VARIABLE), log);
       }

@@ -137,7 +137,7 @@ final class MemberParts implements PluginContext {
   public <T> List<T> all(Class<T> type) {
     List<?> found;
     if (type == Rng.class) {
-      found = List.of(SplitMixRng.unpredictable()); // A generator belongs to one part.
+      found = List.of(SplitMixRng.unpredictable()); // Each part gets its own generator.
     } else if (type == TlsProvider.class) {
       found = parts(Kind.TLS, TlsPlugin.class, tls -> Optional.of(tls.create(this)));
     } else if (type == PasswordCheck.class) {
@@ -162,7 +162,7 @@ final class MemberParts implements PluginContext {
     return find(TlsProvider.class).orElse(TlsProvider.NONE);
   }
 
-  /** Without an access plugin, every caller may do everything. */
+  /** The parts for access control. Without an access plugin, every caller has all permissions. */
   AccessPlugin.Parts access() {
     return parts(Kind.AUTH, AccessPlugin.class, access -> Optional.of(access.create(this))).stream()
         .findFirst()
@@ -212,7 +212,7 @@ final class MemberParts implements PluginContext {
         .orElseThrow();
   }
 
-  /** Creates a transport. Call this once for each. */
+  /** Creates a transport. Call this once per transport. */
   Transport transport(Installed plugin) {
     return create(plugin, TransportPlugin.class, transport -> Optional.of(transport.create(this)))
         .orElseThrow();

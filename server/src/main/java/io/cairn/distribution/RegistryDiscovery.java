@@ -31,9 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Finds the founders of a cluster through a shared token. Each registers itself in another cluster
- * and waits until the expected number of members have registered. Keys and values are etcd's, so
- * members of both kinds could find each other.
+ * Finds the founders of a cluster through a shared token. Each founder registers itself in another
+ * cluster and waits until the expected number of members have registered. Keys and values are
+ * etcd's, so etcd and Cairn members could find each other.
  */
 final class RegistryDiscovery implements AutoCloseable {
   private static final String REGISTRY = "/_etcd/registry/";

@@ -74,7 +74,7 @@ record SearchList(List<String> domains, int dotsMin) {
     try {
       return Files.readString(Path.of(file), ISO_8859_1);
     } catch (IOException e) {
-      return ""; // The system's resolver uses its defaults then, too.
+      return ""; // The system's resolver also falls back to its defaults in this case.
     }
   }
 }

@@ -203,7 +203,8 @@ public final class Server {
               config.name(),
               config.cluster().origin(),
               network::ask,
-              // As in etcd, the operator's own CA is trusted to sign only for members.
+              // As in etcd, a CA that the operator has configured is trusted to sign only for
+              // members.
               tls.hasPeerCas() ? _ -> {} : network::expectCertificatesFor,
               tls,
               stopRequested,
@@ -293,7 +294,10 @@ public final class Server {
     return kernel.startAndRegister(config.cluster().origin().advertisedPeerUrls());
   }
 
-  /** A member whose data differs from the rest of its cluster must not serve it. */
+  /**
+   * Checks that this member's data matches the rest of its cluster. A member must not serve data
+   * that differs.
+   */
   private void requireEqualData(Kernel kernel, MemberIdentity self) throws StartException {
     String id = MemberIds.text(self.memberId());
     log.info("starting initial corruption check", field("local-member-id", id));
@@ -364,7 +368,10 @@ public final class Server {
     log.info("closed etcd server", field("name", config.name()), field("took", took));
   }
 
-  /** Reads may run until the lanes have stopped, so the kernel releases its memory after that. */
+  /**
+   * Stops the lanes, and then releases the kernel's memory. Reads may run until the lanes have
+   * stopped.
+   */
   private void closeLanesAndKernel() {
     lanes.close();
     Kernel kernel = opened;

@@ -115,7 +115,7 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
       throw new StoreException(new Reason.ClientMemoryExhausted());
     }
     MethodDescriptor.MethodType type = getMethodDescriptor().getType();
-    // Large responses have a reservation of their own, except for those of a watch.
+    // Large responses are covered by a separate reservation, except for watch responses.
     unsentBytes +=
         MESSAGE_BYTES
             + (type.clientSendsOneMessage()

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends the calls of a connection whose deadlines have passed.
  *
- * <p>Nearly every call has a deadline, and ends long before it. The calls are therefore kept in an
+ * <p>Nearly every call has a deadline, and completes long before the deadline. The calls are therefore kept in an
  * unordered list, and one timer waits for the earliest deadline seen. With timeouts of five seconds
  * the list is scanned every five seconds, and no call needs its own timer.
  */

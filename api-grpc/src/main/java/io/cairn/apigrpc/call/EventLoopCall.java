@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
 @OnLane("event loop of the connection")
 public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Caller.Call {
 
-  /** A client's cancellation may arrive this long before its deadline passes on the server. */
+  /**
+   * A call that is cancelled within this time of its deadline counts as timed out, because a
+   * client's cancellation may arrive before the deadline passes on the server.
+   */
   private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** Replaces the list of actions once the call has ended. */
@@ -64,8 +67,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   /**
    * The memory reservation of the response; null until a thread opens it. Written under the call's
    * lock by any thread. The loop that ends the call reads it after it has set {@link #ENDED}; the
-   * thread that opens the account checks for {@link #ENDED} afterwards. So one of the two closes
-   * it.
+   * thread that opens the account checks for {@link #ENDED} afterwards. So one of the two threads
+   * closes the account.
    */
   private volatile ResponseMemoryLimiter.@Nullable Account account;
 
@@ -206,8 +209,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Runs, on the loop, a step that comes from neither the stream nor the queue. An exception fails
-   * the call.
+   * Runs a step on the loop, for events that come from neither the stream nor the queue. If the
+   * step throws, the call fails.
    */
   public final void run(Runnable step) {
     try {
@@ -370,8 +373,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * The code of a call that its client has abandoned. Operators are alerted when many calls exceed
-   * their deadline, and not when many are cancelled.
+   * The status code of a call that its client has abandoned. The code matters because operators are
+   * alerted by many exceeded deadlines, but not by many cancellations.
    */
   private Status.Code codeOfUnanswered() {
     return call instanceof CallDeadlines.Timed timed && timed.remainingNanos() < DEADLINE_NANOS

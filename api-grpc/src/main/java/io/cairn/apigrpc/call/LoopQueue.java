@@ -112,7 +112,7 @@ public final class LoopQueue implements Runnable, Executor {
         call.runOnLoop();
       }
     } finally {
-      // A call threw even while it was being failed. The other calls must still run.
+      // A call threw even while handling its own failure. The other calls must still run.
       if (following != null) {
         EventLoopCall left = following;
         execute(() -> runAll(left));

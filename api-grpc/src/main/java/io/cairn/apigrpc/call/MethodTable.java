@@ -25,7 +25,7 @@ public final class MethodTable {
     for (ServerServiceDefinition service : served) {
       services.add(service.getServiceDescriptor().getName());
       for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-        @SuppressWarnings("unchecked") // All of them come from ServiceBuilder.
+        @SuppressWarnings("unchecked") // All methods come from ServiceBuilder.
         var typed = (ServerMethodDefinition<Bytes, Reply>) method;
         methods.put("/" + method.getMethodDescriptor().getFullMethodName(), typed);
       }

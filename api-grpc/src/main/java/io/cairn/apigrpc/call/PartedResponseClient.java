@@ -10,7 +10,7 @@ public interface PartedResponseClient extends ResponseClient {
   /**
    * Sends some fields of the response. The call's message then has only the last fields.
    *
-   * @param whenWritten runs when they take no memory any more, unless the call ends before
+   * @param whenWritten runs when the memory of the fields has been freed, unless the call ends first
    */
   void sendPart(Reply fields, Runnable whenWritten);
 }

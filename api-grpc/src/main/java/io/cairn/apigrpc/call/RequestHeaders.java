@@ -94,7 +94,7 @@ public final class RequestHeaders implements RequestMetadata.Headers {
     return null;
   }
 
-  /** The value of a field has one character for each byte. */
+  /** Decodes a header value as UTF-8. Each character of {@code bytes} represents one byte. */
   private static String decodeUtf8(String bytes) {
     for (int i = 0; i < bytes.length(); i++) {
       if (bytes.charAt(i) > Byte.MAX_VALUE) {
@@ -123,7 +123,7 @@ public final class RequestHeaders implements RequestMetadata.Headers {
         timeoutNanos = GrpcTimeout.parseNanos(value);
       }
       case ":scheme", ":authority", "te", "user-agent", "grpc-accept-encoding" -> {
-        // Every call has them, and no service reads them.
+        // Every call has these headers, and no service reads them.
       }
       case "", "connection" -> isValid = false;
       default -> {

@@ -45,7 +45,7 @@ public final class RequestMetadata {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** The headers of {@code call}. A {@link GrpcStream} does not convert its own to metadata. */
+  /** The headers of {@code call}. A {@link GrpcStream} does not convert its headers to metadata. */
   public static Headers of(ServerCall<?, ?> call, Metadata metadata) {
     return call instanceof GrpcStream stream ? stream.headers() : of(metadata);
   }

@@ -102,7 +102,10 @@ public final class RequestReader {
     stopChecking();
   }
 
-  /** Most requests arrive in one frame and are never held, so they need no charge. */
+  /**
+   * Charges buffered data. The charge is created lazily, because most requests arrive in one frame
+   * and are never buffered.
+   */
   private void charge(int bytes) {
     if (charge == null && bytes > 0) {
       charge = call.memory().newCharge();
@@ -180,7 +183,10 @@ public final class RequestReader {
     return message;
   }
 
-  /** A message that turns out to be large is inflated again after its admission. */
+  /**
+   * Inflates the first message. If the message turns out to be large, it is inflated again after
+   * its admission.
+   */
   private @Nullable Bytes inflate() {
     int limit = place == null ? RequestMemoryLimiter.SMALL_BYTES : bytesMax();
     try (InputStream in = new GZIPInputStream(new ByteBufInputStream(held.content()))) {
@@ -197,7 +203,7 @@ public final class RequestReader {
     return admit(inflatedBytesMax(held.length())) ? inflate() : null;
   }
 
-  /** Inflating holds a message twice: in pieces, and whole. */
+  /** The peak memory for inflating a message, which is held twice: in pieces, and whole. */
   private long inflatedBytesMax(long length) {
     return 2 * Math.min(length * INFLATION_MAX, bytesMax());
   }
@@ -239,7 +245,10 @@ public final class RequestReader {
     }
   }
 
-  /** A client that sends an admitted request very slowly must not block others. */
+  /**
+   * Schedules a progress check, so that a client that sends an admitted request very slowly does
+   * not block other clients.
+   */
   private void checkLater() {
     stopChecking();
     RequestMemoryLimiter limiter = call.environment.requests();

@@ -284,7 +284,7 @@ public final class StatusMapping {
 
   /**
    * Whether the member refuses every call for {@code reason}, or every call with such metadata.
-   * etcd decides that before it calls a service, so it has the same code for all of them.
+   * etcd decides that before it calls a service, so the status code is the same for all services.
    */
   public static boolean concernsEveryCall(Reason reason) {
     return reason instanceof Reason.NotSupportedForLearner

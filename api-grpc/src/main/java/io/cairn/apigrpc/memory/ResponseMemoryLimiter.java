@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * reserves the memory that it collects, and any other large response is reserved before it is
  * encoded. Everything is released when the stream has ended. Bytes are counted once, although for a
  * moment they are both on the heap and in buffers. Small responses are not counted, because they
- * would wait behind the large ones for no benefit.
+ * would be queued after the large ones for no benefit.
  *
  * <p>If there is not enough memory, there are three cases:
  *
@@ -41,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A call that holds memory never waits, so there is no deadlock. The queue is served in order;
- * only writes bypass it, because their results cannot be read again. A client that does not read
- * its response loses it when others need the memory; see {@code StalledClientCheck}.
+ * only writes bypass it, because their results cannot be read again. An unread response is discarded when other calls need the memory; see {@code StalledClientCheck}.
  */
 @ThreadSafe
 public final class ResponseMemoryLimiter {
@@ -128,7 +127,7 @@ public final class ResponseMemoryLimiter {
     public boolean take(long bytes) {
       synchronized (ResponseMemoryLimiter.this) {
         boolean alone = used == taken;
-        // For a call that has ended, a write would otherwise read without any bound.
+        // Refuse a call that has ended. Otherwise its write could read without a memory limit.
         if (ended) {
           return false;
         }
@@ -169,7 +168,7 @@ public final class ResponseMemoryLimiter {
     @Override
     public CompletionStage<Void> await(long bytesMin) {
       giveBackAll();
-      // Most reads that ran out of memory once would do so again with a little more.
+      // A read that ran out of memory would usually do so again after only a small increase.
       long wanted = Math.min(2 * bytesMin, ALONE_FACTOR * capacity);
       Waiting line = new Waiting(this, wanted, true);
       synchronized (ResponseMemoryLimiter.this) {
@@ -196,7 +195,7 @@ public final class ResponseMemoryLimiter {
       return mine.await();
     }
 
-    /** The slot that was waited for; null if none was. */
+    /** The slot that this call has waited for; null if it has not waited for a slot. */
     public StreamingSlots.@Nullable Slot slot() {
       synchronized (ResponseMemoryLimiter.this) {
         return slot;
@@ -289,7 +288,7 @@ public final class ResponseMemoryLimiter {
   }
 
   /**
-   * The time without progress after which a client loses a response whose memory others need.
+   * The time without progress after which a response is discarded if other calls need its memory.
    * Detection may take 50% longer.
    */
   public long stalledMillis() {

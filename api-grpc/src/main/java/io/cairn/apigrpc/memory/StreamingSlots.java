@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the number of responses that are sent in parts; further calls wait in a queue.
  *
- * <p>Each takes the memory of a part or two, whatever the length of its response, so their number
+ * <p>Each response takes the memory of one or two parts, whatever its length, so the number of responses
  * bounds the memory. A client that reads keeps its slot to the end. A client that has read no part
  * for a while is cut off, but only if other calls wait.
  */
@@ -29,8 +29,8 @@ public final class StreamingSlots {
   private final int atOnce;
 
   /**
-   * The time without progress after which a client is cut off if other calls wait; it may take up
-   * to twice as long.
+   * The time without progress after which a client is cut off if other calls wait; detection may
+   * take up to twice as long.
    */
   private final long stalledMillis;
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *       always allowed, because a stream costs more than that in any case.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
  *       which watchers of the same keys share; an array counts once. When the budget is exhausted,
- *       the streams that have held their events for longest lose them, and read them again when
+ *       the streams that have held their events for longest drop those events, and read them again when
  *       their clients continue to read. A stream that needs memory again waits in a queue; messages
  *       that fit into a piece never wait.
  * </ul>
@@ -213,7 +213,7 @@ public final class WatchMemoryLimiter {
     return events;
   }
 
-  /** Makes room for {@code runs} and {@code more} bytes, dropping older events if necessary. */
+  /** Frees memory for {@code runs} and {@code more} bytes, dropping older events if necessary. */
   private boolean makeRoom(List<Bytes> runs, long more) {
     while (eventBytes > 0 && eventBytes + more + missing(runs) > eventBytesMax) {
       if (held.isEmpty()
@@ -239,8 +239,7 @@ public final class WatchMemoryLimiter {
   }
 
   /**
-   * Dequeues the streams for which there is memory now, and drops older events to make room for
-   * them.
+   * Dequeues the streams for which there is memory now, and drops older events to free that memory.
    */
   private List<Events> nextGranted() {
     List<Events> granted = new ArrayList<>();

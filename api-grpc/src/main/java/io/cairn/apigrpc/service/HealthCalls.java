@@ -91,7 +91,7 @@ final class HealthCalls {
         close(StatusMapping.moreThanOneRequest());
         return;
       }
-      // Only the empty name is known, and any other could be long.
+      // Only the empty name is known. Other names are not kept, because they could be long.
       service = HealthMessages.service(message).isEmpty() ? "" : "unknown";
     }
 

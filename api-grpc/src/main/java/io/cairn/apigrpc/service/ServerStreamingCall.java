@@ -49,7 +49,10 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
 
   private final MemoryCharge requestCharge = memory().newCharge();
 
-  /** Covers a large part that the client has not read, unless the store has reserved its memory. */
+  /**
+   * The charge for a large part that the client has not read. It is unused if the store has
+   * reserved memory for the part.
+   */
   private final MemoryCharge partCharge = memory().newCharge();
 
   private @Nullable Q request;
@@ -84,7 +87,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
       close(StatusMapping.moreThanOneRequest());
       return;
     }
-    // The message, and the keys that the store derives from it.
+    // The charge covers the message and the keys that the store derives from it.
     require(requestCharge, 3L * message.length());
     request = decoder.decode(message);
   }

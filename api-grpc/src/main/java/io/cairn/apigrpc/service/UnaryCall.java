@@ -41,10 +41,13 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** The memory for the futures and queue entries of a request in the store. */
   private static final int PENDING_BYTES = 512;
 
-  /** A request of this size is charged only if the store does not respond at once. */
+  /** A request of up to this size is charged only if the store does not respond at once. */
   private static final int COVERED_BYTES = 256;
 
-  /** A waiting contender keeps its name and value in its request, its keys and its ranges. */
+  /**
+   * The number of copies of a request that waits for a lock or an election. Its name and value are
+   * kept in the request, in its keys and in its ranges.
+   */
   private static final int WAITING_COPIES = 4;
 
   private final UnaryMethod<Q, R> method;
@@ -91,7 +94,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public boolean hold(RequestMemoryLimiter.Place theOneRequest) {
-    // A call that waits would keep the memory for large requests from all other clients.
+    // A waiting call would block the large requests of all other clients with its reservation.
     if (place != null || isWaiting) {
       return false;
     }

@@ -28,7 +28,7 @@ final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchOutput output;
   private final WatchMetrics.StreamTimes times;
 
-  /** Requests that have been handled, for each of which another may be read. */
+  /** The number of handled requests. One further request may be read for each. */
   private int requestsTaken;
 
   WatchCall(

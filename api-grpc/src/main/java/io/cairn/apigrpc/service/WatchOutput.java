@@ -153,7 +153,7 @@ final class WatchOutput {
   private void written(int bytes, boolean taken) {
     limiter.addPiece(-bytes);
     writing = false;
-    if (taken) { // Otherwise the stream has ended, and the call with it.
+    if (taken) { // If the piece was not sent, the stream and the call have ended.
       source.goOn();
     }
   }

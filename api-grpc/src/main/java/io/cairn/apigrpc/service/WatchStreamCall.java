@@ -115,7 +115,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
       return;
     }
     if (draining && !isWithinMessage()) {
-      // Clients reconnect after this status; after others they consider the watch ended.
+      // Clients reconnect after this status; after any other status they consider the watch ended.
       fail(new StoreException(new Reason.Stopped()));
       return;
     }

@@ -25,9 +25,9 @@ public final class HealthMessages {
   }
 
   /**
-   * Writes a {@code HealthListResponse}, for which grpc-java has no class. It is a map from the
-   * names of services to their {@code HealthCheckResponse}. The server as a whole has the empty
-   * name.
+   * Writes a {@code HealthListResponse}, for which grpc-java has no class. The response is a map
+   * from the names of services to their {@code HealthCheckResponse}. The server as a whole has the
+   * empty name.
    */
   public static Reply statuses(ServingStatus whole) {
     HealthCheckResponse status = HealthCheckResponse.newBuilder().setStatus(whole).build();

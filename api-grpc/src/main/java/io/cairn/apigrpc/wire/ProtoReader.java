@@ -19,8 +19,8 @@ import io.cairn.spi.store.Bytes;
 public final class ProtoReader {
 
   /**
-   * The default of {@code --max-txn-ops} lets transactions nest 128 deep. Each takes two levels,
-   * and so do the operations of the innermost one.
+   * The default of {@code --max-txn-ops} lets transactions nest 128 deep. Each transaction takes
+   * two message levels, and so do the operations of the innermost transaction.
    */
   static final int DEPTH_MAX = 2 * 128 + 2;
 

@@ -27,7 +27,7 @@ public final class Reply {
    */
   private static final int COPY_MAX = 64;
 
-  /** The framing; used from {@link #head} on. */
+  /** The framing bytes, from {@link #head} to the end of the array. */
   private byte[] own;
 
   private int head;
@@ -36,7 +36,8 @@ public final class Reply {
   private Bytes @Nullable [] slices;
 
   /**
-   * For each slice, the number of framing bytes that had been written before it, and so follow it.
+   * For each slice, the number of framing bytes that follow it in the message. These bytes were
+   * written before the slice.
    */
   private int[] follows = NONE;
 

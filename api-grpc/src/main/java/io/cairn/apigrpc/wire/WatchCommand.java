@@ -34,7 +34,7 @@ public sealed interface WatchCommand {
         in.skip(tag);
         continue;
       }
-      if (tag != member) { // A repeated member is merged; a different one replaces it.
+      if (tag != member) { // A repeated oneof field is merged; another one replaces it.
         member = tag;
         create = new CreateFields();
         canceled = 0;

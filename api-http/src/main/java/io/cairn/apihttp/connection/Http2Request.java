@@ -129,14 +129,15 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   }
 
   /**
-   * Defers the event, because the stream calls this while it writes the frames of its connection.
+   * Defers the event, because the stream calls this method while it writes the frames of its
+   * connection.
    */
   @Override
   public void writable() {
     served.response().execute(served::writable);
   }
 
-  /** The endpoint may still be on the stack, so it is told in a separate task. */
+  /** Notifies the endpoint in a separate task, because the endpoint may still be on the stack. */
   @Override
   public void closed(boolean isComplete) {
     served.response().execute(isComplete ? served::completed : served::cancelled);

@@ -258,7 +258,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     while (!pipelined.isEmpty() && state != State.RESPONDING) {
       HttpObject next = pipelined.remove();
       pipelinedCharge.add(-bytesOf(next));
-      readOn(context); // This comes first, because the request may pause reading.
+      readOn(context); // Resume first, because the request may pause reading again.
       take(context, next);
     }
     closeIfAbandoned(context);
@@ -368,7 +368,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
       this.context = context;
     }
 
-    /** The endpoint may still be on the stack, so the connection continues in a separate task. */
+    /** Continues in a separate task, because the endpoint may still be on the stack. */
     @Override
     public void written() {
       context

@@ -23,7 +23,7 @@ final class RequestDecoder extends HttpRequestDecoder {
   /** The limit of the request line, which may contain a key. */
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
-  /** The limit on the number of headers. Short ones take forty times their length in memory. */
+  /** The limit on the number of headers. Short headers take forty times their length in memory. */
   static final int FIELDS_MAX = 1000;
 
   private final MemoryCharge charge;

@@ -59,7 +59,7 @@ final class SocketOutput implements ResponseClient {
 
   @Override
   public void cutOff() {
-    // Closing from the first handler skips those that would wait for the response to end.
+    // Closing from the first handler skips the handlers that would wait for the response to end.
     ChannelHandlerContext first = channel.pipeline().firstContext();
     if (first != null) {
       var _ = first.close();

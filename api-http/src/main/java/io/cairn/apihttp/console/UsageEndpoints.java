@@ -23,9 +23,9 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Tells the console how many keys and bytes ranges hold. The store checks that the caller may read
- * each range. A range is written as the Base64 of its key and of its end, with a comma between
- * them.
+ * Reports the number of keys and bytes in key ranges to the console. The store checks that the
+ * caller may read each range. A range is written as the Base64 of its key and of its end, with a
+ * comma between them.
  */
 final class UsageEndpoints {
   private static final int RANGES_MAX = 32;

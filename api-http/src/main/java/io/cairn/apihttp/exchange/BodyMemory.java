@@ -65,7 +65,10 @@ public final class BodyMemory {
     this.bytes = COPIES * Math.min(HttpUtil.getContentLength(request, (long) bytesMax), bytesMax);
   }
 
-  /** {@code received} bytes have arrived and take {@code heldBytes} of memory. More will follow. */
+  /**
+   * Records that {@code received} bytes have arrived and take {@code heldBytes} of memory. More
+   * bytes will follow.
+   */
   public void grow(int received, long heldBytes) {
     size = received;
     if (!charge.trySet(heldBytes)) {
@@ -131,7 +134,7 @@ public final class BodyMemory {
 
   /**
    * Called when the whole body has arrived. The caller now charges the request that it decodes from
-   * it.
+   * the body.
    */
   public void complete() {
     charge.close();

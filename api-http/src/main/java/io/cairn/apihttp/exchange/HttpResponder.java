@@ -118,7 +118,7 @@ public final class HttpResponder implements ResponseClient {
     return charge;
   }
 
-  /** The request has ended, and nothing more is sent. */
+  /** Called when the request has ended. Nothing more is sent. */
   public void release() {
     state = State.COMPLETE;
     charges.forEach(MemoryCharge::close);

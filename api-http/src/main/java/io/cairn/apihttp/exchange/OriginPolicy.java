@@ -43,7 +43,7 @@ public final class OriginPolicy {
     return hosts.contains(ANY) || hosts.contains(hostOf(request));
   }
 
-  /** Whether the page that sent {@code request}, if any, may have it executed. */
+  /** Whether the page that sent {@code request}, if any, is allowed to execute the request. */
   boolean allowsOrigin(HttpRequest request) {
     HttpHeaders headers = request.headers();
     String origin = headers.get(HttpHeaderNames.ORIGIN);

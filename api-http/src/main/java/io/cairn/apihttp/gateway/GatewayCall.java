@@ -164,7 +164,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   private void endBody() {
     Bytes rest = body.rest();
     if (!rest.isEmpty()) {
-      parse(rest); // The object is incomplete, and the parser names the error.
+      parse(rest); // The parser reports the incomplete object as an error.
     } else if (input == Input.EMPTY && method.getType().clientSendsOneMessage()) {
       enqueue(Bytes.EMPTY);
     }

@@ -148,7 +148,10 @@ public final class RequestJson {
     }
   }
 
-  /** The length precedes the content, so the content moves if the length exceeds one byte. */
+  /**
+   * Writes a nested message. Its length precedes its content, so the content is moved if the length
+   * needs more than one byte.
+   */
   private void writeMessage(FieldDescriptor field) throws IOException {
     require(JsonToken.BEGIN_OBJECT, field);
     writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
@@ -165,7 +168,7 @@ public final class RequestJson {
     out.writerIndex(start + shift + length);
   }
 
-  /** As in etcd, an unknown name is ignored like an unknown field. */
+  /** Writes an enum value. As in etcd, an unknown name is ignored like an unknown field. */
   private void writeEnum(FieldDescriptor field) throws IOException {
     if (json.peek() != JsonToken.STRING) {
       writeNumber(field, readInteger(field, Integer.SIZE, true));
@@ -216,7 +219,10 @@ public final class RequestJson {
     }
   }
 
-  /** An escape sequence can stand for half of a surrogate pair, which UTF-8 cannot encode. */
+  /**
+   * Reads a string as UTF-8. An escape sequence can produce an unpaired surrogate, which UTF-8
+   * cannot encode.
+   */
   private byte[] readUtf8(FieldDescriptor field) throws IOException {
     require(JsonToken.STRING, field);
     String text = json.nextString();

@@ -58,7 +58,8 @@ final class StoreCalls {
   }
 
   /**
-   * The limit is at least the largest request, so that every value that can be written can be read.
+   * The size limit of a response. It is at least the request limit, so that every value that can be
+   * written can also be read.
    */
   private int responseBytesMax() {
     return Math.max(RESPONSE_BYTES_MAX, services.messageBytesMax());
@@ -76,7 +77,7 @@ final class StoreCalls {
     if (definition == null) {
       throw new IllegalArgumentException("no method '" + method + "'");
     }
-    // A lease is revoked after its request may have ended, and then nothing would free the charge.
+    // A lease may be revoked after its HTTP request has ended. Nothing would free a charge then.
     if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
       return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
     }
@@ -86,14 +87,14 @@ final class StoreCalls {
     return call.result;
   }
 
-  /** The response has been written: no result is in memory any more. */
+  /** Called when the response has been written, so that no result is in memory any more. */
   void complete() {
     completed = true;
     answered.forEach(call -> call.listener.onComplete());
     answered.clear();
   }
 
-  /** The client has disconnected: cancels the calls in flight. */
+  /** Cancels the calls in flight after the client has disconnected. */
   void cancel() {
     List.copyOf(running).forEach(Call::cancel);
     complete();

@@ -20,7 +20,10 @@ final class PrometheusText implements MetricSink {
   static final String CONTENT_TYPE =
       "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-  /** Go omits the exponent if it is at least this and below {@link #EXPONENT_MIN}. */
+  /**
+   * The smallest exponent for which Go uses plain notation. From {@link #EXPONENT_MIN} on, Go
+   * writes the exponent again.
+   */
   private static final int PLAIN_MIN = -4;
 
   private static final int EXPONENT_MIN = 6;

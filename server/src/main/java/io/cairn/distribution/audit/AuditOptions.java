@@ -39,7 +39,7 @@ public record AuditOptions(
     return !other.isVoid() && beginsWithin(one, other) && beginsWithin(other, one);
   }
 
-  /** Whether {@code range} begins before {@code other} ends. */
+  /** Whether {@code range} begins before the end of {@code other}. */
   private static boolean beginsWithin(KeyRange range, KeyRange other) {
     return other.isOpenEnded() || range.key().compareTo(other.end()) < 0;
   }

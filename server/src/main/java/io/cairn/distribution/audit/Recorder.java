@@ -50,7 +50,7 @@ final class Recorder {
   }
 
   /** Makes a call whose result determines what is recorded. */
-  @SuppressWarnings("ReferenceEquality") // Only this instance stands for the process itself.
+  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   <R> CompletionStage<R> call(Caller caller, Told<R> told, Supplier<CompletionStage<R>> call) {
     if (caller == Caller.LOCAL) {
       return call.get();
@@ -73,7 +73,7 @@ final class Recorder {
   }
 
   /** Makes a login as the user {@code name} and records it as {@code what}. */
-  @SuppressWarnings("ReferenceEquality") // Only this instance stands for the process itself.
+  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   <R> CompletionStage<R> login(
       Caller caller, String name, What what, Supplier<CompletionStage<R>> call) {
     CompletionStage<R> result = call.get();
@@ -134,8 +134,9 @@ final class Recorder {
   }
 
   /**
-   * Records never wait for a token to be verified: they would hold their requests in memory. If the
-   * store needed the caller's identity, the token has been verified by now.
+   * Returns the actor without waiting for token verification, because a waiting record would keep
+   * its request in memory. If the store needed the caller's identity, the token has already been
+   * verified.
    */
   private static Actor known(CompletableFuture<Actor> actor) {
     return actor.state() == Future.State.SUCCESS ? actor.resultNow() : new Actor("", false);
@@ -150,7 +151,7 @@ final class Recorder {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    // Only the texts of refusals are known not to quote the request.
+    // Only the messages of refusals are known not to quote the request.
     return cause instanceof StoreException refusal ? errorText.apply(refusal) : "internal error";
   }
 

@@ -29,7 +29,10 @@ public final class ArchiveSettings {
   private static final String FILE = "file";
   private static final int KEY_FILE_BYTES_MAX = 1 << 20;
 
-  /** A shorter period is almost certainly a mistaken unit, and would delete the backup. */
+  /**
+   * The minimum retention period. A shorter period almost certainly has the wrong unit, and would
+   * delete the backup.
+   */
   private static final long RETENTION_NANOS_MIN = TimeUnit.HOURS.toNanos(1);
 
   private final Configuration values;
@@ -137,7 +140,7 @@ public final class ArchiveSettings {
     }
   }
 
-  /** Errors do not quote the text, which may hold a password. */
+  /** Parses the URL. Errors do not quote it, because it may contain a password. */
   private static URI parse(String text) {
     URI url;
     try {

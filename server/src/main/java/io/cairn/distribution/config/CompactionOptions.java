@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 final class CompactionOptions {
   private static final String RETENTION = "auto-compaction-retention";
 
-  /** The server checks ten times in that period whether there is something to compact. */
+  /**
+   * The minimum retention period. The server checks ten times per period whether there is history
+   * to compact.
+   */
   private static final long RETENTION_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Configuration values;

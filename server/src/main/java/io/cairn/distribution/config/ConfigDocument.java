@@ -25,8 +25,9 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
- * Parses a configuration file as leniently as etcd does, because scripts append to such files. The
- * last of equal keys counts, and only the first YAML document is read. Both cause a warning.
+ * Parses a configuration file as leniently as etcd does, because scripts append to such files. If a
+ * key is repeated, its last value counts. Only the first YAML document is read. Repeated keys and
+ * further documents cause a warning.
  */
 final class ConfigDocument {
   private static final long BYTES_MAX = 1 << 20;

@@ -74,7 +74,7 @@ final class ConfigFile {
   private final Mistakes mistakes = new Mistakes();
   private final Map<String, String> values = new LinkedHashMap<>();
 
-  /** Keys of security sections that stand for an option without being its key. */
+  /** The keys in security sections that are synonyms of an option's proper key. */
   private final List<Synonym> synonyms = new ArrayList<>();
 
   private record Synonym(String key, Option option, Object value) {}
@@ -217,7 +217,10 @@ final class ConfigFile {
     }
   }
 
-  /** A file that asks for protection must not be accepted by a server that cannot provide it. */
+  /**
+   * Handles a security key on a server without TLS. The server must refuse a file that asks for
+   * protection that it cannot provide.
+   */
   private void withoutTls(String key, Object value) {
     if (!Set.of("", "false").contains(scalar(value)) && !key.equals("self-signed-cert-validity")) {
       throw wrong("'" + key + "' requires a TLS plugin, which this distribution does not have");

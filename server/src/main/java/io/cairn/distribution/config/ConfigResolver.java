@@ -292,8 +292,7 @@ final class ConfigResolver {
   }
 
   /**
-   * The initial members. Which of them is this one matters only for a member without a data
-   * directory.
+   * The initial members. This member's entry among them matters only if it has no data directory.
    */
   private Map<String, List<String>> initialCluster(String name, List<String> advertised) {
     if (!values.isGiven("initial-cluster")) {

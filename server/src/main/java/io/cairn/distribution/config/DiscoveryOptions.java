@@ -81,7 +81,7 @@ final class DiscoveryOptions {
       throw ConfigException.invalid(
           "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
     }
-    // Templates leave the key empty, and etcd's sample file has the default.
+    // An empty value (from a template) or the default in etcd's sample file counts as unset.
     String initial = values.text("initial-cluster");
     boolean isStatic =
         values.isGiven("initial-cluster")

@@ -24,7 +24,10 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class DocumentLimits {
   private static final int DEPTH_MAX = 20;
 
-  /** In characters, with one more for each node. No file without aliases reaches this. */
+  /**
+   * The size limit after aliases are expanded: the characters, plus one for each node. No file
+   * without aliases reaches this limit.
+   */
   private static final long EXPANDED_SIZE_MAX = 4 << 20;
 
   private DocumentLimits() {}

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a command line by the rules of Go's flag package: one or two hyphens, a value after {@code
- * =} or as the next argument, switches without a value, the last of equal flags wins. Feature gates
- * add up instead.
+ * =} or as the next argument, switches without a value, and the last value of a repeated flag wins.
+ * Repeated feature gates accumulate instead.
  */
 final class FlagParser {
   private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");

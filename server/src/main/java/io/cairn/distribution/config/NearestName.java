@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Suggests the name that was probably meant by an unknown one. */
 final class NearestName {
-  /** One edit is allowed per this many letters, plus one. */
+  /** A name may differ by one edit, plus one for every this many letters. */
   private static final int LETTERS_PER_MISTAKE = 6;
 
   private NearestName() {}

@@ -26,7 +26,7 @@ final class Secrets {
             .collect(Collectors.toSet());
   }
 
-  /** Returns a form that is equal for an option, its flag and its variable. */
+  /** Normalizes a name, so that an option, its flag and its variable have the same form. */
   private static String plain(String name) {
     return name.toLowerCase(Locale.ROOT).replace('-', '_').replaceFirst("^(_+|etcd_)", "");
   }

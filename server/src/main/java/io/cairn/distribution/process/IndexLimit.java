@@ -23,7 +23,10 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
   /** An index can address 64 GiB. */
   private static final long BYTES_MAX = (64L << 30) / PEAK_FACTOR;
 
-  /** The index gets this share of the memory even if the budget claims all of it. */
+  /**
+   * The index may use at least the system's memory divided by this, even if the budget claims all
+   * memory.
+   */
   private static final int SHARE_MIN = 16;
 
   /**

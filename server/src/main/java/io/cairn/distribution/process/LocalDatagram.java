@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * not support them.
  */
 final class LocalDatagram {
-  /** The attempts take two seconds in total. */
+  /** The maximum number of attempts, which take two seconds in total. */
   private static final int ATTEMPTS_MAX = 40;
 
   private static final long PAUSE_NANOS = 50_000_000;

@@ -19,7 +19,7 @@ import io.cairn.kernel.options.KernelOptions;
  * @param waitingProposals the limit on their number, which matters for small ones: each client call
  *     takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network
- *     buffers. The value cache shrinks to make room for it
+ *     buffers. The value cache shrinks to provide this memory
  * @param dataBytesMax the largest quota that memory permits; {@link Long#MAX_VALUE} if the data is
  *     on disk
  */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl archive export}: writes a state in an archive as a backup file of etcd. */
+/** {@code cairnutl archive export}: writes an archived snapshot as a backup file of etcd. */
 final class ArchiveExportCommand implements Cairnutl.Command {
   private final BackendSource backends;
 
@@ -84,7 +84,7 @@ final class ArchiveExportCommand implements Cairnutl.Command {
         });
   }
 
-  /** The file gets its name only when it is complete and durable. */
+  /** Writes the backup. The file gets its final name only when it is complete and durable. */
   private static void write(StorageView view, Path file, Path parent, ProgressLine progress)
       throws IOException {
     Path partial = Files.createTempFile(parent, "cairn-export-", ".part");

@@ -10,7 +10,7 @@ import java.time.Instant;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl archive restore}: creates a data directory from a state in an archive. */
+/** {@code cairnutl archive restore}: creates a data directory from an archived snapshot. */
 final class ArchiveRestoreCommand implements Cairnutl.Command {
   private static final String BUMP = "--bump-revision";
   private static final long BUMP_STEP = 1_000_000_000;
@@ -91,7 +91,10 @@ final class ArchiveRestoreCommand implements Cairnutl.Command {
         });
   }
 
-  /** A round number, so that all members get the same one while the archive grows. */
+  /**
+   * Returns a revision bump that exceeds {@code laterRevisions}. It is rounded up, so that all
+   * members get the same bump while the archive grows.
+   */
   private static long bumpBeyond(long laterRevisions) {
     return Math.ceilDiv(laterRevisions + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;
   }

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl archive verify}: proves that a state in an archive can be restored. */
+/** {@code cairnutl archive verify}: proves that an archived snapshot can be restored. */
 final class ArchiveVerifyCommand implements Cairnutl.Command {
   private static final String ALL = "--all";
 
@@ -76,7 +76,10 @@ final class ArchiveVerifyCommand implements Cairnutl.Command {
         });
   }
 
-  /** A failure is only a warning, because a verification may run with read-only credentials. */
+  /**
+   * Records the verification. A failure to record it is only a warning, because the command may run
+   * with read-only credentials.
+   */
   private static void record(Timeline timeline, Point point, EventLog log) {
     log.info(
         "verified the archive",

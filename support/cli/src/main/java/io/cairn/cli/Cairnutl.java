@@ -67,7 +67,7 @@ public final class Cairnutl {
         "restore", SnapshotRestoreCommand.specification(backends, founding).addOption(help()));
     root.addSubcommand("snapshot", snapshot);
     root.addSubcommand("version", VersionCommand.specification().addOption(help()));
-    // As in etcdutl, the last of several equal options counts, and '@' is a character of a name.
+    // As in etcdutl, the last value of a repeated option counts, and '@' is an ordinary character.
     CommandLine line =
         new CommandLine(root)
             .setAbbreviatedSubcommandsAllowed(true)

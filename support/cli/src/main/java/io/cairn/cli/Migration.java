@@ -92,7 +92,7 @@ final class Migration {
         copied = EngineCopy.copy(present, next, (rows, _) -> copying.at(rows));
       }
       copying.end();
-      // Reopened, to compare the content that the next start will find.
+      // The engine is reopened to compare the content that the next start will find.
       ProgressLine.Step comparing = progress.rows("comparing", total);
       try (StorageEngine next = member.open(target, folder)) {
         var _ = EngineCopy.compare(present, next, (rows, _) -> comparing.at(rows));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The archive that the options of a command name, and the state in it that they select. */
+/** The archive that the options of a command name, and the snapshot in it that they select. */
 final class OpenArchive implements AutoCloseable {
   /** The options with this prefix belong to the server or to its archive plugins. */
   static final String SERVER_PREFIX = "--archive-";
@@ -31,7 +31,7 @@ final class OpenArchive implements AutoCloseable {
   private static final String TIMELINE = "--timeline";
   private static final String ALLOW_UNENCRYPTED = "--allow-unencrypted";
 
-  /** The names of the options that select a state by time and by revision. */
+  /** The names of the options that select a snapshot by time and by revision. */
   record Selectors(String time, String revision) {
     static final Selectors TO = new Selectors("--to-time", "--to-revision");
 
@@ -145,7 +145,10 @@ final class OpenArchive implements AutoCloseable {
         .stream().map(name -> new Timeline(archive.store(), name, keys)).toList();
   }
 
-  /** The only timeline. The newest of several is not a safe choice, because it may be a drill's. */
+  /**
+   * The only timeline. The newest of several is not a safe choice, because it may come from a
+   * recovery drill.
+   */
   Timeline timeline() throws IOException, ToolException {
     List<Timeline> all = timelines();
     if (all.size() > 1) {
@@ -166,13 +169,13 @@ final class OpenArchive implements AutoCloseable {
   }
 
   /**
-   * A selected state.
+   * A selected snapshot.
    *
-   * @param option selects the same state in a later call
+   * @param option selects the same snapshot in a later call
    */
   record Selection(Point point, String option) {}
 
-  /** The state that the options select. */
+  /** The snapshot that the options select. */
   Selection select(ArchiveReader reader, Selectors names) throws IOException, ToolException {
     if (arguments.hasMatchedOption(names.time()) && arguments.hasMatchedOption(names.revision())) {
       throw new ToolException(

@@ -157,7 +157,7 @@ final class RestoredMember {
     }
   }
 
-  /** A failed restore empties the directories, so they must be empty beforehand. */
+  /** Refuses a directory that is not empty, because a failed restore would delete its contents. */
   private static void refuseContent(String option, Path directory) throws ToolException {
     if (!Files.exists(directory)) {
       return;
@@ -173,8 +173,8 @@ final class RestoredMember {
   }
 
   /**
-   * Locks the directory as a member does. Reading a large backup takes minutes, in which a server
-   * may have been started here, or another restore.
+   * Locks the directory as a member does. Reading a large backup takes minutes, during which a
+   * server or another restore may have started in this directory.
    */
   private DirectoryLock lock() throws IOException {
     disk.createDirectories(MemberDirectory.MEMBER);

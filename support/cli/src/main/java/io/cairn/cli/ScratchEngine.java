@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** A temporary engine with a state of an archive. Only its owner can read the directory. */
+/** A temporary engine that holds an archived snapshot. Only the directory's owner can read it. */
 final class ScratchEngine implements AutoCloseable {
   private static final String DIRECTORY = "--scratch-dir";
 
-  /** A backup file names at least one member. A restore replaces it. */
+  /**
+   * A placeholder, because a backup file must name at least one member. A restore replaces this
+   * member.
+   */
   private static final List<ConfigurationChange> FOUNDERS =
       List.of(
           MemberChange.ofInitialMember(1, "default", List.of("http://localhost:2380")).encode());

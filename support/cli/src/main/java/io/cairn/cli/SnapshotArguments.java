@@ -16,7 +16,10 @@ final class SnapshotArguments {
     return group;
   }
 
-  /** The file argument. Its number is checked later, to report errors in etcd's words. */
+  /**
+   * The file argument. The number of arguments is checked later, so that errors have etcd's
+   * wording.
+   */
   static PositionalParamSpec file() {
     return PositionalParamSpec.builder()
         .paramLabel("FILE")

@@ -45,7 +45,7 @@ final class StoppedMember {
   /** Does {@code work} while no member can open the directory. */
   <R> R locked(Work<R> work) throws ToolException {
     try {
-      // Before locking, which would create a file in a directory that is not Cairn's.
+      // Check before locking, which would create a file in a directory that is not Cairn's.
       var _ = identity();
       try (DirectoryLock _ = timeout.acquire(disk.resolve(MemberDirectory.MEMBER))) {
         return work.run();

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses a time as people type it. It refuses a text that could mean more than one instant. */
+/** Parses a time as people type it. It refuses a string that could mean more than one instant. */
 final class TimeArgument {
   private static final String FORMS =
       "write it like '2026-12-26 14:05', '2026-12-26 14:05:30 +01:00' or '10m ago'";

@@ -73,7 +73,8 @@ public final class AsyncClient {
     Thread worker = Thread.ofVirtual().name("cairn-client").start(() -> run(operation, future));
     var _ =
         future.whenComplete((_, failure) -> {
-          // After a failure of the operation itself, the worker is running dependent actions.
+          // Do not interrupt if the operation itself failed: the worker is running dependent
+          // actions.
           if (failure instanceof CancellationException || failure instanceof TimeoutException) {
             worker.interrupt();
           }

@@ -10,7 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A call whose tasks run on the thread that waits for its result. That thread also ends it. */
+/**
+ * A call whose tasks run on the thread that waits for its result. That thread also ends the call.
+ */
 @ThreadSafe
 final class BlockingCall implements Caller.Call, AutoCloseable {
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();

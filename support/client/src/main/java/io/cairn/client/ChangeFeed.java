@@ -46,7 +46,10 @@ final class ChangeFeed {
     this.nextRevision = revision;
   }
 
-  /** Waits until the store has accepted the watch. Returns the revision before its first one. */
+  /**
+   * Waits until the store has accepted the watch. Returns the revision before the watch's start
+   * revision.
+   */
   long open() {
     var _ = next();
     return nextRevision - 1;

@@ -60,7 +60,10 @@ final class Contender {
                     won -> new Locks.Held(won.header(), won.term().key(), won.term().revision())));
   }
 
-  /** The empty name is rejected because it would make every key below "/" a contender. */
+  /**
+   * Encodes a name. The empty name is rejected, because it would make every key below "/" a
+   * contender.
+   */
   static Bytes encodeName(String name) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("the name of a lock or an election must not be empty");

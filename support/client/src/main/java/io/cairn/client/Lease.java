@@ -155,7 +155,7 @@ public final class Lease implements AutoCloseable {
         failures = renew() ? 0 : failures + 1;
       }
     } catch (InterruptedException e) {
-      lose(); // This does nothing if end() has interrupted the thread.
+      lose(); // This does nothing if the interrupt came from end().
     }
   }
 
@@ -178,7 +178,10 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Ignores interrupts, because the one from {@link #end} may arrive late. */
+  /**
+   * Revokes the lease. Interrupts are ignored, because the interrupt from {@link #end} may arrive
+   * late.
+   */
   private void revoke() {
     for (int attempt = 0; !tryRevoke() && remainingNanos() > 0 && !session.isClosed(); attempt++) {
       revoked.complete(null);

@@ -96,7 +96,10 @@ public final class Listing implements Iterable<Entry> {
       return Entry.decode(page.kvs().get(index++));
     }
 
-    /** The smallest key after the last one is that key followed by a zero byte. */
+    /**
+     * The range that remains to be read. It begins at the last key followed by a zero byte, which
+     * is the smallest greater key.
+     */
     private KeyRange rest() {
       Bytes last = KeyValueFormat.key(page.kvs().getLast());
       byte[] next = new byte[last.length() + 1];
@@ -104,7 +107,10 @@ public final class Listing implements Iterable<Entry> {
       return new KeyRange(Bytes.of(next), keys.range().end());
     }
 
-    /** Assumes that the next records are as large as the previous ones, and at most doubles. */
+    /**
+     * The key limit of the next page. It assumes that the next records are as large as the previous
+     * ones, and it at most doubles from page to page.
+     */
     private int nextLimit() {
       int count = page.kvs().size();
       long bytes = page.kvs().stream().mapToLong(Bytes::length).sum();

@@ -17,8 +17,7 @@ import java.util.function.Supplier;
 /**
  * A copy of some keys in memory, which follows the store until it is closed.
  *
- * <p>The copy always equals the store at some revision, so no part of a transaction is visible
- * alone. It lags behind the store, without limit while the member is cut off from its cluster; see
+ * <p>The copy always equals the store at some revision, so a transaction is never partly visible. It lags behind the store, without limit while the member is cut off from its cluster; see
  * {@link #sync}. If changes are compacted before they arrive, the mirror lists the keys again and
  * reports the differences to its listener.
  *
@@ -31,12 +30,18 @@ public final class Mirror implements AutoCloseable {
   private final Keys keys;
   private final BiConsumer<List<Change>, Iterable<Entry>> listener;
 
-  /** Guarded by itself. Only the thread that delivers changes writes it, and reads it unlocked. */
+  /**
+   * Guarded by its own monitor. Only the thread that delivers changes writes the map, so that
+   * thread reads it without the lock.
+   */
   private final NavigableMap<Bytes, Entry> entries = new TreeMap<>();
 
   private final Watch watch;
 
-  /** Calls {@code listener} with the first listing and each later batch, and with all entries. */
+  /**
+   * Calls {@code listener} with the changes of the first listing and of each later batch. Each call
+   * also gets all entries.
+   */
   Mirror(Session session, Keys keys, BiConsumer<List<Change>, Iterable<Entry>> listener) {
     this.session = session;
     this.keys = keys;

@@ -180,7 +180,7 @@ final class Session {
     return closed;
   }
 
-  /** Ends all resources concurrently. Each has reported its own failure, if it had one. */
+  /** Ends all resources concurrently. Each resource reports its own failure. */
   void close() {
     closed = true;
     var endings = resources.stream().map(Resource::abort).toArray(CompletableFuture<?>[]::new);

@@ -126,7 +126,10 @@ public final class Watch implements AutoCloseable {
     return ended.isCompletedExceptionally() ? ended.exceptionNow() : null;
   }
 
-  /** Listeners do not wait, because two that close each other's watch would deadlock. */
+  /**
+   * Begins to end the watch. A listener does not wait for the end, because two listeners that close
+   * each other's watch would deadlock.
+   */
   private CompletableFuture<?> abort() {
     feed.cancel();
     return CURRENT.isBound() ? CompletableFuture.completedFuture(null) : ended;

@@ -137,7 +137,10 @@ public final class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** The first entries after {@code done} that can hold names after {@code after}. */
+  /**
+   * The next page of entries of {@code directory}: those that sort after {@code done} and can
+   * contain object names greater than {@code after}.
+   */
   private NavigableSet<String> page(String directory, String after, String done)
       throws IOException {
     NavigableSet<String> page = new TreeSet<>();
@@ -145,7 +148,7 @@ public final class DirectoryStore implements ObjectStore {
       for (Path entry : entries) {
         String file = entry.getFileName().toString();
         String name = directory + file;
-        // The name of a directory sorts with its slash. The type is read only if it can matter.
+        // A directory sorts as its name plus a slash. The file type is read only if needed.
         boolean passed = (name + "0").compareTo(after) <= 0 || (name + "/").compareTo(done) <= 0;
         boolean beyond = page.size() == Scale.count(PAGE_NAMES) && name.compareTo(page.last()) > 0;
         if (passed || beyond || file.startsWith(".") || file.equals("lost+found")) {

@@ -41,8 +41,8 @@ public final class FileDisk implements Disk {
   }
 
   /**
-   * Creates a disk that does not sync, and so does not keep X5: a power failure loses writes. It is
-   * for tests that do not need durability.
+   * Creates a disk that does not sync, and so does not satisfy X5: a power failure loses writes. It
+   * is for tests that do not need durability.
    */
   public static FileDisk withoutSync(Path root) {
     return new FileDisk(root, false);

@@ -36,7 +36,10 @@ public final class FileFailure {
     };
   }
 
-  /** Creating a file also fails in this way if its directory is missing. */
+  /**
+   * Describes a missing file. Creating a file causes the same exception if its directory is
+   * missing.
+   */
   private static String missing(Path file) {
     Path directory = file.toAbsolutePath().getParent();
     return directory == null || Files.isDirectory(directory)

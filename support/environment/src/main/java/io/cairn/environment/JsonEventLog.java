@@ -46,7 +46,7 @@ public final class JsonEventLog implements AdjustableLog {
   private final List<OutputStream> outputs;
   private final Form form;
 
-  // Changed by operators; a thread that has read the former level still logs one event by it.
+  // Operators change this. A thread that has read the old level may still apply it to one event.
   private volatile Level least;
 
   // Guarded by this; cleared every second, so its size is bounded by the events of one second.
@@ -88,7 +88,7 @@ public final class JsonEventLog implements AdjustableLog {
     write(level, message, now.getEpochSecond(), line.getBytes(StandardCharsets.UTF_8));
   }
 
-  @SuppressWarnings("EmptyCatch") // See the comment there.
+  @SuppressWarnings("EmptyCatch") // See the catch block.
   private synchronized void write(Level level, String message, long second, byte[] line) {
     if (second != countedSecond || counts.size() > MESSAGES_COUNTED_MAX) {
       countedSecond = second;

@@ -181,7 +181,7 @@ public final class RotatingFile extends OutputStream {
   private record Backup(Path path, Instant at) {}
 
   /** Removes the backups that are too many or too old, and compresses the others. */
-  @SuppressWarnings("EmptyCatch") // See the comment there.
+  @SuppressWarnings("EmptyCatch") // See the catch block.
   private void cleanUpBackups() {
     synchronized (backups) {
       try {
@@ -205,7 +205,7 @@ public final class RotatingFile extends OutputStream {
           }
         }
       } catch (IOException e) {
-        // The only log to report this to is this one. The next rotation retries.
+        // The failure could be reported only to this very log. The next rotation retries.
       }
     }
   }

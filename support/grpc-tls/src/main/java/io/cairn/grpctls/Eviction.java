@@ -11,7 +11,7 @@ import java.util.SequencedCollection;
 /**
  * Chooses a connection to close when too many connections have not identified themselves.
  *
- * <p>Refusing the newest connection would let anyone lock others out by holding idle connections.
+ * <p>Refusing the newest connection would let any client lock other clients out by holding idle connections.
  * So the oldest connection of the host with the most connections is closed. A host that floods the
  * port displaces only its own connections.
  */

@@ -7,12 +7,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow steps of handshakes that wait for a thread, in arrival order as long as none waits long.
+ * The queue of slow handshake steps that wait for a thread. Steps run in arrival order unless the wait becomes long.
  *
  * <p>When more clients connect than can be served, arrival order would make all of them time out,
  * and their signatures would be computed for nothing. So as soon as the oldest step has waited for
  * {@link #PATIENCE_NANOS}, the newest is taken first: a handshake that has begun is then soon
- * finished, and the old ones follow when there is time.
+ * finished, and the older steps follow when there is time.
  */
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;

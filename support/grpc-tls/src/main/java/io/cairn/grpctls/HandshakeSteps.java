@@ -65,7 +65,7 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
     threads.execute(
         connection.channel(),
         () -> {
-          step.run(); // Reports its own failure, and queues the rest of the handshake first.
+          step.run(); // The step reports failures and queues the rest of the handshake.
           try {
             connection.executor().execute(afterwards);
           } catch (RejectedExecutionException stopped) {

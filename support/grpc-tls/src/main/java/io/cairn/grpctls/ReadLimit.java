@@ -26,7 +26,10 @@ final class ReadLimit extends ChannelDuplexHandler {
     context.fireChannelRead(message);
   }
 
-  /** The TLS handler asks for more input by itself when automatic reading is off. */
+  /**
+   * Intercepts read requests, because the TLS handler asks for more input even when automatic
+   * reading is off.
+   */
   @Override
   public void read(ChannelHandlerContext context) {
     if (bytes < BYTES_MAX) {

@@ -63,7 +63,7 @@ public final class ServerSockets {
   }
 
   /**
-   * Has {@code binder} listen on {@code address}. Its connections must be passed to {@link
+   * Makes {@code binder} listen on {@code address}. Its connections must be passed to {@link
    * #accept}.
    *
    * @return the address with its port

@@ -219,7 +219,7 @@ public final class TlsGate {
       context.pipeline().replace(this, null, handshake);
       context
           .pipeline()
-          .fireChannelRead(first); // From the head, because TLS precedes this handler.
+          .fireChannelRead(first); // Fired from the head, because TLS precedes this handler.
     }
 
     private static SSLEngine engineFor(TlsEngines engines, SocketAddress remote) {

@@ -25,8 +25,8 @@ public final class ConnectionMemory {
   private ConnectionMemory() {}
 
   /**
-   * Prepares {@code channel}, before its first read, for an account that may be opened later. Netty
-   * does not notice a change of the way in which a channel is read after that.
+   * Prepares {@code channel}, before its first read, for an account that may be opened later. After
+   * the first read, Netty ignores changes to how the channel is read.
    */
   public static void prepare(Channel channel) {
     if (!(channel.config().getRecvByteBufAllocator() instanceof PacedReads)) {
@@ -63,7 +63,8 @@ public final class ConnectionMemory {
     onLoop(
         channel,
         () -> {
-          // Closing from the first handler skips those that would wait for responses in flight.
+          // Closing from the first handler skips the handlers that would wait for responses in
+          // flight.
           ChannelHandlerContext first = channel.pipeline().firstContext();
           var _ = first == null ? channel.close() : first.close();
         });

@@ -22,8 +22,8 @@ public sealed interface Endpoint {
     void open(Http2Stream stream, List<HeaderField> headers);
 
     /**
-     * Called when the connection's memory account has no room for a request. The server ends it at
-     * once.
+     * Called when the connection's memory account has too little memory for a request. The server
+     * ends the stream at once.
      */
     default void refuse(Http2Stream stream, List<HeaderField> headers) {
       stream.reset(ErrorCode.REFUSED_STREAM);

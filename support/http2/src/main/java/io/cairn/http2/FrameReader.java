@@ -59,7 +59,8 @@ final class FrameReader {
       new FastThreadLocal<>() {
         @Override
         protected byte[] initialValue() {
-          return new byte[6 * Frames.PAYLOAD_BYTES_MAX]; // A partial frame and the largest read.
+          // Fits a partial frame and the largest read.
+          return new byte[6 * Frames.PAYLOAD_BYTES_MAX];
         }
       };
 

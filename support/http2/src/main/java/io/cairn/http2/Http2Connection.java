@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection: opens its streams, routes frames to them, and ends them with itself.
+ * A connection: opens its streams, routes frames to them, and ends them when it closes.
  *
  * <table>
  * <caption>States</caption>
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The stream windows bound the data that is received but not yet processed.
  *
  * <p>Streams and buffers are charged to the channel's {@link ConnectionMemory memory account}. A
- * request for which the account has no room is refused before it is opened.
+ * request for which the account has too little memory is refused before it is opened.
  */
 @OnLane("event loop of the connection")
 final class Http2Connection {
@@ -163,7 +163,7 @@ final class Http2Connection {
       reader.close();
       endpoint.closed(reason);
       List.copyOf(streams.values()).forEach(stream -> stream.close(false));
-      writer.flush(); // A closed channel frees the buffer.
+      writer.flush(); // If the channel is closed, this frees the buffer.
     } else if (!context.channel().isOpen()) {
       enter(State.CLOSED); // Cancels the timer, which keeps this connection in memory.
     }

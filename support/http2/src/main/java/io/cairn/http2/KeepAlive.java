@@ -62,7 +62,7 @@ final class KeepAlive {
 
   /**
    * Acknowledges a ping. A ping after a response is not rate-limited, because clients measure
-   * bandwidth with those.
+   * bandwidth with such pings.
    */
   void answer(long payload, boolean hasStreams) throws ProtocolViolation {
     long nanosMin =

@@ -89,8 +89,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   /**
-   * TLS extends the timeout. Its duration depends on processors and name servers, not on the
-   * election timeout, and an aborted attempt has to repeat all of the work.
+   * The timeout of this attempt. TLS extends it, because the duration of a handshake depends on
+   * processors and name servers, not on the election timeout. An aborted attempt also has to repeat
+   * all of the work.
    */
   private long timeoutMillis() {
     return environment.options().silenceMillis()

@@ -22,7 +22,10 @@ final class DialSchedule {
    * @param round the number of rounds in which all URLs have failed
    */
   record Target(PeerUrl url, int round) {
-    /** All URLs are tried with their first address, then all with the second. */
+    /**
+     * Chooses the address for this round. All URLs are tried with their first address, then all
+     * URLs with their second address.
+     */
     InetSocketAddress choose(List<InetSocketAddress> addresses) {
       return addresses.get(round % addresses.size());
     }

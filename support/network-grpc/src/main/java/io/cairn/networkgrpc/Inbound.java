@@ -54,7 +54,7 @@ final class Inbound implements BatchStream.Receiver {
     stream.listen(batches);
   }
 
-  /** Sends this member's handshake, after which the other one sends messages. */
+  /** Sends this member's handshake, after which the other member sends messages. */
   void open() {
     stream.writeHeaders(
         GrpcHeaders.response(PeerMethods.hello(environment.handshakeFor(peer.id()))));
@@ -209,7 +209,7 @@ final class Inbound implements BatchStream.Receiver {
   private void end(Status status, HeaderField... metadata) {
     if (!isClosed) {
       isClosed = true;
-      batches.discard(); // Discards first: the caller may never read the trailers.
+      batches.discard(); // Discard first, because the caller may never read the trailers.
       stream.writeTrailers(
           isOpened
               ? GrpcHeaders.trailers(status, metadata)

@@ -220,8 +220,8 @@ final class Peer {
 
   /**
    * Removes a disconnected caller that is not a known member, unless this member is still
-   * connecting back to it. If this member has lost its data directory, only the others know it.
-   * They close their connection, and give the reason when this member connects back.
+   * connecting back to it. If this member has lost its data directory, only the other members know
+   * that. They close their connections, and give the reason when this member connects back.
    */
   private void forgetIfUnheard() {
     if (inbounds.isEmpty() && !isAccepting && !link(Channel.CONSENSUS).isConnecting()) {

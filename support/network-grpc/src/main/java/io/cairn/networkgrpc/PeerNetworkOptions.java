@@ -32,7 +32,10 @@ public record PeerNetworkOptions(
   private static final long QUEUE_BYTES_MIN = 16 * 1024 * 1024;
   private static final int ELECTIONS_OF_SILENCE = 2;
 
-  /** Three per member of the largest practical cluster, with as many again for reconnects. */
+  /**
+   * The default connection limit: three per member of the largest practical cluster, doubled for
+   * reconnects.
+   */
   private static final int CONNECTIONS_MAX = 256;
 
   /** Enough to establish a connection on a busy machine and over a slow network. */

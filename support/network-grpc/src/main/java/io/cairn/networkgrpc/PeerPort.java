@@ -135,7 +135,7 @@ final class PeerPort {
       if (timeout != null) {
         timeout.cancel(false);
       }
-      // Not empty only if the connection has ended before its protocol was known.
+      // The buffer has data only if the protocol was never detected.
       first.release();
       first = Unpooled.EMPTY_BUFFER;
     }

@@ -32,8 +32,7 @@ final class PeerTls {
     if (addresses.stream().noneMatch(each -> each.security().offersTls())) {
       return new TlsGate("peer", null, log);
     }
-    var _ = outgoing(); // Other members probably use TLS too; loading now keeps file access off the
-    // loop.
+    var _ = outgoing(); // Other members probably use TLS too. Load now, off the loop.
     return new TlsGate("peer", provider.open(Role.PEER_LISTENER), log);
   }
 

@@ -53,7 +53,7 @@ final class PendingRequests {
   /** Completes a request with its response. */
   void answered(long id, Bytes answer) {
     Waiting done = waiting.remove(id);
-    if (done != null) { // Otherwise the response has arrived too late.
+    if (done != null) { // A request is missing if its response arrives too late.
       done.timeout.cancel();
       done.answer.complete(answer);
     }

@@ -15,9 +15,9 @@ final class Pinger {
   private static final int TICKS_OF_SILENCE = 4;
 
   /**
-   * The limit while the member is heard on other streams. A ping waits for everything that was sent
-   * before it, and a slow network may take seconds for one large message. If that closed the
-   * connection, the message would never arrive.
+   * The tick limit while data from the member arrives on other streams. A ping waits for everything
+   * that was sent before it, and a slow network may take seconds for one large message. If that
+   * closed the connection, the message would never arrive.
    */
   private static final int TICKS_WHILE_HEARD = 5 * TICKS_OF_SILENCE;
 

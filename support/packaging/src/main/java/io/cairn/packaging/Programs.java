@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the external programs of an {@link Assembly}. */
 interface Programs {
-  /** The time limit of one program. It only ends a program that hangs. */
+  /** The time limit of one program. Only a program that hangs reaches it. */
   int MINUTES_MAX = 15;
 
   /**

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
 /**
  * Several connections to one server: half of them send the headers of etcd's Go client, the others
  * none. Code that the training has not reached is left out when a method is optimized, and the
- * first request that needs it has the method compiled again.
+ * first request that needs that code causes a recompilation.
  */
 final class Connections implements AutoCloseable {
   static final String HOST = "127.0.0.1";

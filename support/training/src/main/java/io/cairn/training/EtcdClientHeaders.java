@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
 import java.util.concurrent.TimeUnit;
 
-/** Gives calls the deadline and the metadata that those of etcd's Go client have. */
+/** Adds the deadline and the metadata that etcd's Go client sets on its calls. */
 final class EtcdClientHeaders implements ClientInterceptor {
   private final ClientInterceptor metadata;
 

@@ -52,7 +52,7 @@ final class MemberLoad {
   static void write(Connections member) throws Exception {
     member.send(PUTS_ALONE, 1, (kv, i) -> kv.put(put(key(i, KEYS))));
     member.send(PUTS, IN_FLIGHT, (kv, i) -> kv.put(put(key(i, KEYS))));
-    // The watch begins with past events, as one that follows a list does.
+    // The watch begins with past events, like a watch that follows a list request.
     CompletableFuture<WatchResponse> event = watch(member.one());
     member.send(MIXED, 16 * IN_FLIGHT, MemberLoad::mixed);
     event.get(SECONDS_MAX, TimeUnit.SECONDS);

@@ -92,7 +92,10 @@ public final class Training {
     }
   }
 
-  /** Another consensus engine may need a service that the build does not have. */
+  /**
+   * Whether a member can start. Another consensus engine may need a service that the build does not
+   * have.
+   */
   private boolean canStart() {
     try {
       start(List.of("--data-dir=probe")).close();

@@ -23,9 +23,9 @@ final class TrainingClient {
   enum Step {
     /** Writes the files of {@link TrainingTls}. */
     CERTIFICATES,
-    /** Loads the members of a cluster. */
+    /** Sends requests to the members of a cluster. */
     CLUSTER,
-    /** Loads a single member without data, and leaves many keys there. */
+    /** Sends requests to a single, initially empty member, and leaves many keys there. */
     WRITES,
     /** Reads those keys from a member that was restarted. */
     READS,
