@@ -64,7 +64,10 @@ final class S3Clients {
     return builder.build();
   }
 
-  /** The SDK's own search ends at the instance metadata service, which would delay the start. */
+  /**
+   * Finds the region. The SDK's default search is avoided, because it finally queries the instance
+   * metadata service, which would delay the start.
+   */
   private static Region region(String given, boolean hasEndpoint) {
     if (!given.isEmpty()) {
       return Region.of(given);
@@ -75,7 +78,7 @@ final class S3Clients {
           .getRegion();
     } catch (SdkException e) {
       if (hasEndpoint) {
-        // Servers that have no regions expect this one in signatures.
+        // Servers that have no regions expect this region in signatures.
         return Region.US_EAST_1;
       }
       throw new IllegalArgumentException(

@@ -34,7 +34,7 @@ public interface RbacBindings {
   @Binds
   Authenticator authenticator(RbacAuthenticator authenticator);
 
-  /** Passes the tokens that commands issue from the state to the authenticator. */
+  /** Lets the replicated state pass newly issued tokens to the authenticator. */
   @Binds
   IssuedTokens issuedTokens(RbacAuthenticator authenticator);
 

@@ -19,13 +19,13 @@ public interface RbacModule {
     return new RbacPlugin();
   }
 
-  /** Lets the distribution's own modules inject the part. */
+  /** Lets the distribution's own modules inject the access control. */
   @Provides
   static AccessControl access(PluginContext context) {
     return context.get(AccessControl.class);
   }
 
-  /** Lets the distribution's own modules inject the part. */
+  /** Lets the distribution's own modules inject the authenticator. */
   @Provides
   static Authenticator authenticator(PluginContext context) {
     return context.get(Authenticator.class);

@@ -81,7 +81,10 @@ final class FreePages {
     return found;
   }
 
-  /** A list holds its length and then the numbers of the pages. */
+  /**
+   * Counts the pages of a list that lie in the range. A list holds its length, followed by page
+   * numbers.
+   */
   private long countInList(ByteBuffer list) {
     long found = 0;
     for (int i = 1; i <= list.getLong(0); i++) {

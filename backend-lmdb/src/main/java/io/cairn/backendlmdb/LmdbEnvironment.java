@@ -34,7 +34,7 @@ import org.lmdbjava.TxnFlags;
  * final size from the beginning. It takes address space, of which a process has 128 TiB, but
  * neither memory nor disk, since the file is only as large as the data. So no reader ever waits for
  * the map to be enlarged. Where address space is limited ({@code ulimit -v}), the largest possible
- * map is used; only there can the map become full.
+ * map is used; the map can become full only in that case.
  */
 final class LmdbEnvironment implements AutoCloseable {
   static final String DATA = "data.mdb";
@@ -50,7 +50,9 @@ final class LmdbEnvironment implements AutoCloseable {
   /** The largest number of open views: each has a slot of 64 bytes in a table. */
   static final int READERS_MAX = 1024;
 
-  /** A slot for each reader and two for locks and counters, each of the size of a cache line. */
+  /**
+   * The size of the reader table: one cache line for each reader, and two for locks and counters.
+   */
   private static final int READERS_BYTES = (READERS_MAX + 2) * 64;
 
   private static final long MAP_BYTES_MIN = 64L << 20;

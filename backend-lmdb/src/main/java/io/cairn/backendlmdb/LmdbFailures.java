@@ -32,7 +32,7 @@ final class LmdbFailures {
 
   private LmdbFailures() {}
 
-  /** The failure of {@code what} on the engine in {@code directory}. */
+  /** Translates the failure of operation {@code what} on the engine in {@code directory}. */
   static StorageException of(LmdbNativeException cause, String what, Path directory) {
     return of(cause.getResultCode(), cause, what, directory);
   }

@@ -47,7 +47,10 @@ final class LmdbLibrary {
     }
   }
 
-  /** jffi cannot open a library by a path with characters outside ASCII, so it gets a link then. */
+  /**
+   * Initializes the libraries. jffi cannot open a path with non-ASCII characters, so such a path is
+   * replaced by a link.
+   */
   private static void initialize(Path lmdb, Path jffi) throws IOException {
     if (US_ASCII.newEncoder().canEncode(lmdb.toString())) {
       initializeFrom(lmdb, jffi);

@@ -16,7 +16,7 @@ import org.lmdbjava.Txn;
 import org.lmdbjava.TxnFlags;
 
 /**
- * A read transaction, which prevents the reuse of its state's pages.
+ * A read transaction, which prevents the reuse of the pages that it sees.
  *
  * <p>Reads do not modify the transaction, so any number of threads may read. Only the first use of
  * a table modifies it, which happens when a cursor is opened.

@@ -37,7 +37,7 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
     return MemorySegment.ofArray(bytes.array()).asSlice(bytes.offset(), bytes.length());
   }
 
-  /** Compares as keys are ordered: by unsigned bytes, a prefix first. */
+  /** Compares in key order: by unsigned bytes, with a prefix before longer keys. */
   static int compare(MemorySegment one, MemorySegment other) {
     long at = one.mismatch(other);
     if (at < 0 || at == one.byteSize() || at == other.byteSize()) {
@@ -47,7 +47,7 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
         one.get(ValueLayout.JAVA_BYTE, at), other.get(ValueLayout.JAVA_BYTE, at));
   }
 
-  /** Passes a key. Values never come this way: they are copied into reserved space. */
+  /** Passes a key. Values are never passed by this method: they are copied into reserved space. */
   @Override
   protected @Nullable Pointer in(MemorySegment key, Pointer struct) {
     InvariantViolation.check(

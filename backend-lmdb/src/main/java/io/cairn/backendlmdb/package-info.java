@@ -4,9 +4,9 @@
  *
  * <p>A table is a named database of one environment. Every commit is a write transaction that is
  * synced before it returns, so every commit is a barrier. Pages that a state still needs are never
- * written again, and the file names its state in one page that is written last: a crash leaves the
- * state after some commit. The modes of LMDB that sync less (NOSYNC, NOMETASYNC, MAPASYNC,
- * WRITEMAP) give that up and must never be used here.
+ * written again, and one page, which is written last, identifies the current state. So a crash
+ * leaves the state after some commit. The modes of LMDB that sync less (NOSYNC, NOMETASYNC,
+ * MAPASYNC, WRITEMAP) give up this guarantee and must never be used here.
  *
  * <p>The library is called through lmdbjava. {@link io.cairn.backendlmdb.SegmentProxy} presents
  * keys and values as segments of the map, which are valid only while their transaction is open. So

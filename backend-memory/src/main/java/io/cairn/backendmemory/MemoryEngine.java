@@ -125,8 +125,8 @@ final class MemoryEngine implements StorageEngine {
   }
 
   /**
-   * The published trees, unless the engine is closed: close sets the condition before it drops the
-   * trees.
+   * Returns the published trees, unless the engine is closed. Closing sets the condition before it
+   * drops the trees.
    */
   private Tree[] openTrees() {
     Tree[] trees = published;

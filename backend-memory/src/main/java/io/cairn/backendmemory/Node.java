@@ -95,7 +95,10 @@ abstract sealed class Node {
     return right;
   }
 
-  /** Appends everything of {@code right}, its neighbour with that lower bound. */
+  /**
+   * Appends all entries of the right neighbour {@code right}, whose lower bound is {@code
+   * lowerBound}.
+   */
   final void append(Node right, Bytes lowerBound) {
     System.arraycopy(right.keys, 0, keys, size, right.size);
     System.arraycopy(right.slots(), 0, slots(), size, right.size);
@@ -158,9 +161,8 @@ abstract sealed class Node {
       return copy;
     }
 
-    // Neither of the two methods uses the first key: smaller keys may have been added to the first
-    // child since, and that child may have been split, so the first key can even be above the
-    // second one.
+    // Neither method below uses the first key, which can even be greater than the second key. This
+    // happens if smaller keys were added to the first child and that child was then split.
 
     /** The only child that can hold {@code key}. */
     int childFor(Bytes key) {

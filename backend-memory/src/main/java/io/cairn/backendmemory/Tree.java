@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Tree(Node root, long bytes) {
 
-  /** Two slices and two arrays with their headers, and an entry's share of its leaf. */
+  /** The memory of two slices, two array headers, and an entry's share of its leaf. */
   static final int ENTRY_OVERHEAD_BYTES = 96;
 
   static final Tree EMPTY = new Tree(new Node.Leaf(new Node.Edit()), 0);

@@ -154,7 +154,10 @@ abstract sealed class TreeCursor implements Cursor {
       return key.compareTo(from) >= 0;
     }
 
-    /** Moves to the last entry below {@code key}; to the very last if that is empty. */
+    /**
+     * Moves to the last entry below {@code key}, or to the last entry of the tree if {@code key} is
+     * empty.
+     */
     private void seekBelow(Bytes key) {
       Node node = tree.root();
       Node before = null; // the subtree that precedes the current one

@@ -62,7 +62,10 @@ final class TreeEditor {
     return node.edit == edit ? node : node.copy(edit);
   }
 
-  /** Puts below a node of this edit; returns the new right neighbour if it had to be split. */
+  /**
+   * Inserts into the subtree of a node that this edit owns. Returns the new right neighbour if the
+   * node had to be split.
+   */
   private @Nullable Node put(Node node, Bytes key, Bytes value) {
     return switch (node) {
       case Node.Leaf leaf -> {
@@ -100,7 +103,10 @@ final class TreeEditor {
     return right;
   }
 
-  /** Removes below a node of this edit, which may be empty afterwards. */
+  /**
+   * Removes a range from the subtree of a node that this edit owns. The node may be empty
+   * afterwards.
+   */
   private void remove(Node node, Bytes from, Bytes to) {
     switch (node) {
       case Node.Leaf leaf -> {

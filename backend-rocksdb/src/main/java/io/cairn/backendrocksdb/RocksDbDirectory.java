@@ -24,7 +24,7 @@ final class RocksDbDirectory {
    */
   static void check(Path directory, NativeDirectoryName name, List<Table> tables) {
     if (!Files.exists(directory.resolve("CURRENT"))) {
-      // Without data it is new, or its creation was interrupted.
+      // Without data files, the directory is new or its creation was interrupted.
       try (DirectoryStream<Path> data = Files.newDirectoryStream(directory, "*.sst")) {
         if (data.iterator().hasNext()) {
           throw new StorageException.Damaged(

@@ -252,8 +252,8 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * Refuses a merge that could fill the disk: RocksDB would refuse every later commit, although
-   * there is room for it. New files are written before the old ones are removed.
+   * Refuses a merge that could fill the disk. A merge writes new files before it removes the old
+   * ones. If the disk filled up, RocksDB would refuse every later commit, even one that fits.
    */
   static void requireRoom(long liveBytes, long usableBytes, Path directory) {
     long needed = liveBytes + liveBytes / 4 + MERGE_RESERVE_BYTES;
@@ -308,7 +308,10 @@ final class RocksDbEngine implements StorageEngine {
     lock.close();
   }
 
-  /** An array with just these bytes; not copied if there is one. */
+  /**
+   * Returns an array with exactly these bytes. The backing array is reused if it holds nothing
+   * else.
+   */
   static byte[] array(Bytes bytes) {
     return bytes.compact().array();
   }

@@ -10,7 +10,7 @@ import org.rocksdb.Status;
 final class RocksDbFailures {
   private RocksDbFailures() {}
 
-  /** The failure of {@code what} on the engine in {@code directory}. */
+  /** Translates the failure of operation {@code what} on the engine in {@code directory}. */
   static StorageException of(String what, Path directory, RocksDBException e) {
     String message = "cannot " + what + " in '" + directory + "': " + e.getMessage();
     Status status = e.getStatus();
@@ -42,15 +42,18 @@ final class RocksDbFailures {
   }
 
   /**
-   * If an open fails because the disk is full, only the text says so; the same is true for every
-   * exceeded quota.
+   * Whether the error means a lack of space. If an open fails on a full disk, or if a quota is
+   * exceeded, only the error message shows the cause.
    */
   private static boolean isOutOfSpace(RocksDBException e) {
     String text = String.valueOf(e.getMessage());
     return text.contains("No space left on device") || text.contains("Disk quota exceeded");
   }
 
-  /** RocksDB has one code for all of these; only the text tells them apart. */
+  /**
+   * Translates an I/O error. RocksDB uses one code for all of them, so only the message tells them
+   * apart.
+   */
   private static StorageException ofIo(String message, RocksDBException e) {
     // A file refers to another that is missing.
     return message.contains("No such file or directory")

@@ -15,9 +15,10 @@ import org.rocksdb.RocksIterator;
 /**
  * Looks up many keys. For keys that are close together in the table, such as those of one bulk
  * load, stepping with an iterator takes 0.4 us each instead of 1.8 if they are in the block cache,
- * and saves more if they are not. So it first tries to step, and if the keys are far apart, looks
- * up single keys before it tries again: a few at first, since neighbours that were written by many
- * clients at once lie close together in the middle of a range and further apart at its ends.
+ * and saves more if they are not. This class therefore first tries to step. If the keys are far
+ * apart, it looks up some keys singly and then tries to step again. It starts with only a few
+ * single look-ups, because keys that many clients wrote at once lie close together in the middle of
+ * a range and further apart at its ends.
  *
  * <p>RocksDB's own look-up of many keys is not used. Its Java binding reports a key whose block is
  * damaged as absent, and it is hardly faster than single keys.
@@ -95,7 +96,10 @@ final class RocksDbLookup {
     }
   }
 
-  /** Steps forward to a key; false if it is too far ahead, or behind. */
+  /**
+   * Steps forward to a key. Returns false if the key is too far ahead or precedes the iterator's
+   * position.
+   */
   private boolean stepTo(RocksIterator iterator, Bytes key) throws RocksDBException {
     int compared = compareWithCurrent(key);
     for (int steps = 0; compared > 0 && steps < STEPS_MAX; steps++) {

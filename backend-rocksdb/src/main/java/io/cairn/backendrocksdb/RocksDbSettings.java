@@ -31,7 +31,8 @@ import org.rocksdb.WriteOptions;
  * cache.
  *
  * <p>With little memory the block cache takes only a third of its quarter, mostly for indexes. The
- * server caches the records that it has read, and a cache of a few more MiB would hold them twice.
+ * server caches the records that it has read, so a few more MiB of block cache would only duplicate
+ * those records.
  */
 final class RocksDbSettings implements AutoCloseable {
   private static final long WRITE_BUFFER_BYTES_MIN = 256 << 10;
@@ -40,8 +41,8 @@ final class RocksDbSettings implements AutoCloseable {
   private static final double CACHE_SHARE_FOR_INDEXES_MAX = 0.75;
 
   /**
-   * A compromise: a random key costs 5.0, 5.9 and 7.7 us of CPU with blocks of 4, 8 and 16 KiB, a
-   * million keys in order 0.51, 0.42 and 0.35 s.
+   * The block size is a compromise. With blocks of 4, 8 and 16 KiB, a random key costs 5.0, 5.9 and
+   * 7.7 us of CPU, and a million keys in order cost 0.51, 0.42 and 0.35 s.
    */
   private static final int BLOCK_BYTES = 8 << 10;
 
@@ -59,12 +60,12 @@ final class RocksDbSettings implements AutoCloseable {
 
   /**
    * The target size of level 1, into which flushed files are merged. RocksDB counts a file of
-   * deletions with twice the size that they free, so deletions that free half of this limit are
-   * merged as soon as they are in a file. With the default of 256 MiB, 128 MiB of deleted records
-   * could stay for ever, which matters in small stores. Ascending records are moved from level to
-   * level, and so cost the same; a million records kept while two million were deleted led to 4048
-   * MB of writes in place of 3793 MB, and 50 000 kept of four million to 2108 MB in place of 2003
-   * MB, with the same processor time within 6 %.
+   * deletions as twice the space that the deletions free, so deletions that free half of this limit
+   * are merged as soon as they are in a file. With the default of 256 MiB, 128 MiB of deleted
+   * records could stay for ever, which matters in small stores. Ascending records move between
+   * levels without being rewritten, so their cost does not change. Keeping a million records while
+   * deleting two million wrote 4048 MB instead of 3793 MB. Keeping 50 000 of four million wrote
+   * 2108 MB instead of 2003 MB. CPU time differed by at most 6 %.
    */
   private static final long FIRST_LEVEL_BYTES_MAX = 64 << 20;
 
@@ -77,8 +78,8 @@ final class RocksDbSettings implements AutoCloseable {
   private static final int OTHER_FILES = 10;
 
   /**
-   * Options that RocksDB's Java interface supports only by name. Without this delay, which is
-   * practically infinite, RocksDB rewrites a file of the last level after each close of a view that
+   * Options that RocksDB's Java interface supports only by name. The delay set here is practically
+   * infinite. Without it, RocksDB rewrites a file of the last level after each close of a view that
    * is newer than the file, only to remove sequence numbers and deletions that the view had kept.
    * Such deletions are few, and disappear with later compactions or {@link RocksDbEngine#reclaim}.
    */
@@ -93,8 +94,9 @@ final class RocksDbSettings implements AutoCloseable {
   final FlushOptions flushes;
 
   /**
-   * For {@link RocksDbEngine#reclaim}, which close cancels. It must not be freed before: RocksDB
-   * reads the flag while it merges, and close may set it at any time.
+   * The options for {@link RocksDbEngine#reclaim}, which close cancels. They must not be freed
+   * earlier, because RocksDB reads their cancellation flag while it merges, and close may set it at
+   * any time.
    */
   final CompactRangeOptions merges;
 

@@ -24,7 +24,7 @@ final class Checkpoints implements AutoCloseable {
   /** The length of the log at which the writer runs a checkpoint itself. */
   private static final long LOG_BYTES_MAX = 48 << 20;
 
-  /** By how much the log grows until the writer tries again, if a view has blocked it. */
+  /** How much the log must grow before the writer retries a checkpoint that a view has blocked. */
   private static final long BETWEEN_ATTEMPTS_BYTES = 16 << 20;
 
   /** How long the writer waits for open views to end. */
@@ -37,7 +37,10 @@ final class Checkpoints implements AutoCloseable {
   /** Held during a checkpoint. Taken after the engine's writing lock, never before it. */
   private final ReentrantLock running = new ReentrantLock();
 
-  /** The length of the log at which the writer runs the next one itself. Used by it only. */
+  /**
+   * The length of the log at which the writer runs its next checkpoint. Only the writer uses this
+   * field.
+   */
   private long nextAttemptBytes = LOG_BYTES_MAX;
 
   /** The failure that stopped the thread, for the writer to throw. Written once by the thread. */
@@ -67,7 +70,8 @@ final class Checkpoints implements AutoCloseable {
    * page.
    */
   void committed(Session writer) throws SQLException {
-    // Whether it was blocked, the pages in the log, and those of them that are in the file.
+    // The columns are: whether the checkpoint was blocked, the pages in the log, and how many of
+    // those pages are in the file.
     long[] log = writer.numbers("PRAGMA wal_checkpoint(NOOP)", 3);
     long bytes = log[1] * SqliteFile.PAGE_BYTES;
     if (bytes <= LOG_BYTES_MAX) {

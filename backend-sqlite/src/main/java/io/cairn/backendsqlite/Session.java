@@ -73,7 +73,7 @@ final class Session implements AutoCloseable {
 
   /**
    * Runs a statement whose text is not repeated. It also completes statements that do part of their
-   * work per row: the driver considers a prepared one whose rows have no columns finished after the
+   * work per row: if the rows of a prepared statement have no columns, the driver stops after the
    * first row.
    */
   void runOnce(String sql) throws SQLException {

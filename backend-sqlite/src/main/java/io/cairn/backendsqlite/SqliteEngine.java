@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A file with a SQL table per table. */
 final class SqliteEngine implements StorageEngine {
-  /** How many pages one step of reclaiming moves, during which there are no commits. */
+  /** How many pages one step of reclaiming moves. Commits wait during a step. */
   private static final int PAGES_RECLAIMED_AT_ONCE = 64;
 
   private final SqliteFile file;
@@ -177,7 +177,7 @@ final class SqliteEngine implements StorageEngine {
     lifecycle.pin();
     try {
       long free = freePages();
-      // Pages that are freed meanwhile are left for the next call, so this ends.
+      // Pages that are freed meanwhile are left for the next call, so the loop terminates.
       for (long done = 0; done < free; done += PAGES_RECLAIMED_AT_ONCE) {
         reclaimSome();
       }

@@ -19,12 +19,12 @@ final class SqliteFailures {
   private static final int FORMAT = 24;
   private static final int NOT_A_DATABASE = 26;
 
-  /** The log's index cannot grow, which can only be due to a lack of space. */
+  /** The error code for a log index that cannot grow, which can only be due to a lack of space. */
   private static final int INDEX_SIZE = IO_ERROR | 19 << 8;
 
   private SqliteFailures() {}
 
-  /** The failure of {@code what} on the engine in {@code directory}. */
+  /** Translates the failure of operation {@code what} on the engine in {@code directory}. */
   static StorageException of(String what, Path directory, SQLException e) {
     String message =
         "cannot " + what + " in '" + directory.resolve(SqliteFile.DATA) + "': " + e.getMessage();

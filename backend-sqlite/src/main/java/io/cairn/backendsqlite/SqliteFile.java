@@ -81,8 +81,8 @@ final class SqliteFile implements AutoCloseable {
   }
 
   /**
-   * These settings are fixed when the first table is created; until then an interrupted creation is
-   * repeated.
+   * Sets the file format. The settings become permanent when the first table is created. A creation
+   * that is interrupted before then is repeated.
    */
   private static void layOut(Session session) throws SQLException {
     session.run("PRAGMA page_size=" + PAGE_BYTES);
@@ -142,7 +142,7 @@ final class SqliteFile implements AutoCloseable {
     }
   }
 
-  /** A session for checkpoints, which syncs them. */
+  /** A session that runs checkpoints and syncs them. */
   Session openCheckpointer() throws SQLException {
     Session session = connect();
     session.run("PRAGMA synchronous=NORMAL");

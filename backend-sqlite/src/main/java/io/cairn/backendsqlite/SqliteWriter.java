@@ -142,7 +142,10 @@ final class SqliteWriter {
     session.giveBack(sql, statement);
   }
 
-  /** An array with just these bytes; not copied if there is one. */
+  /**
+   * Returns an array with exactly these bytes. The backing array is reused if it holds nothing
+   * else.
+   */
   static byte[] array(Bytes bytes) {
     return bytes.compact().array();
   }

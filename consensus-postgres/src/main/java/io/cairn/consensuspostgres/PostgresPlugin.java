@@ -58,7 +58,7 @@ public final class PostgresPlugin implements SharedLogPlugin {
     if (settings.text("consensus").equals(NAME)) {
       var _ = database(settings);
     } else if (!settings.text(URL).isEmpty()) {
-      // Otherwise the member would keep its data where the operator does not expect it.
+      // Without this check, the member would keep its data in an unexpected place.
       throw new IllegalArgumentException("--postgres-url needs --consensus postgres");
     }
   }

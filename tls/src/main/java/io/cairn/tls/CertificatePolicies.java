@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The policy extensions of a certificate, and their validation (RFC 5280, 6.1).
  *
- * <p>A member accepts any policy, so a chain fails only if it requires an explicit policy and has
- * none in common. That depends only on the lowest level of the RFC's policy tree, which is a set.
- * The three counters are the number of further certificates after which a rule takes effect.
+ * <p>A member accepts any policy, so a chain fails only if it requires an explicit policy and its
+ * certificates have no policy in common. That depends only on the lowest level of the RFC's policy
+ * tree, which is a set. The three counters are the number of further certificates after which a
+ * rule takes effect.
  *
  * @param asserted the policies of the certificate
  * @param mappings the policies that stand for others below this CA
@@ -37,7 +38,10 @@ record CertificatePolicies(
   private static final String ANY = "2.5.29.32.0";
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** Below the CA, {@code to} stands for the issuer's policy {@code from}. */
+  /**
+   * A policy mapping: in certificates below the CA, {@code to} stands for the issuer's policy
+   * {@code from}.
+   */
   record Mapping(String from, String to) {}
 
   static CertificatePolicies parse(X509Certificate x509) throws IOException {

@@ -28,7 +28,7 @@ final class CertificatePool {
     return pool;
   }
 
-  /** A pool of trusted CAs. A malformed one fails only the chains that need it. */
+  /** A pool of trusted CAs. A malformed CA certificate fails only the chains that need it. */
   static CertificatePool ofTrusted(Collection<X509Certificate> certificates) {
     CertificatePool pool = new CertificatePool();
     for (X509Certificate each : new LinkedHashSet<>(certificates)) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * host name by the same rules as connections between members.
  */
 public final class ClientContexts {
-  /** The shortest timeout: these connections are rare, and each should verify the server. */
+  /**
+   * The shortest possible session timeout. These connections are rare, and each should verify the
+   * server.
+   */
   private static final int SESSION_SECONDS = 1;
 
   private ClientContexts() {}

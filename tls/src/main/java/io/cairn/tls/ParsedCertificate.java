@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * JDK ignores a malformed extension unless it is critical. Immutable.
  */
 final class ParsedCertificate {
-  /** The extensions that may be critical whatever they contain. */
+  /** The extensions that verification accepts as critical, whatever they contain. */
   private static final List<ASN1ObjectIdentifier> UNDERSTOOD =
       List.of(
           Extension.basicConstraints,

@@ -29,7 +29,10 @@ import org.bouncycastle.operator.bc.BcECContentVerifierProviderBuilder;
 final class Signatures {
   private static final int RSA_BITS_MIN = 1024;
 
-  /** This limit and the next bound the time of a signature check for the remote side. */
+  /**
+   * This limit and the next bound the time that the remote side can make this member spend on a
+   * signature check.
+   */
   private static final int RSA_BITS_MAX = 8192;
 
   private static final int RSA_EXPONENT_BITS_MAX = 31;

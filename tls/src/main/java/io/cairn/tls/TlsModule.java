@@ -18,7 +18,7 @@ public interface TlsModule {
     return new PemTlsPlugin();
   }
 
-  /** Lets the distribution's own modules inject the part. */
+  /** Lets the distribution's own modules inject the TLS provider. */
   @Provides
   static TlsProvider provider(PluginContext context) {
     return context.get(TlsProvider.class);

@@ -67,7 +67,10 @@ final class TlsResolver {
         : orIgnored("no client URL uses TLS", this::clientPort);
   }
 
-  /** With a certificate, the member may have to reach others by TLS whatever its own URLs are. */
+  /**
+   * Resolves the peer port. A member with a certificate may need TLS to reach its peers, even if
+   * its own URLs do not use TLS.
+   */
   private Port peers() {
     return hasTls(List.of("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster"))
             || values.path("peer-cert-file").isPresent()
@@ -96,7 +99,7 @@ final class TlsResolver {
   private Port clientPort() {
     return new Port(
         own("", "client", "listen-client-urls"),
-        Optional.empty(), // This member is never a client of its own.
+        Optional.empty(), // This member never connects to its own client port.
         values.path("trusted-ca-file"),
         values.path("client-crl-file"),
         new Checks(
@@ -170,7 +173,10 @@ final class TlsResolver {
         file -> new Credentials.Files(file, key.orElseThrow(), values.path(passwordOption)));
   }
 
-  /** Checks that the schemes of the URLs in {@code option} agree with having a certificate. */
+  /**
+   * Checks that the URL schemes in {@code option} are consistent with whether a certificate is
+   * configured.
+   */
   private void checkCertificate(String option, String prefix) {
     if (!values.isDeclared(option)) {
       return;

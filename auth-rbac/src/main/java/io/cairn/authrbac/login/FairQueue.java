@@ -86,7 +86,8 @@ final class FairQueue<V> {
     List<Waiter<V>> ended;
     List<Waiter<V>> evicted = new ArrayList<>();
     synchronized (this) {
-      // A cancelled call is no longer charged for its request, but its waiter still retains it.
+      // A cancelled call is no longer charged for its request, but its waiter still holds that
+      // memory.
       ended = time.nanos() - sweptNanos >= SWEEP_NANOS ? sweep() : List.of();
       Run<V> run = runs.computeIfAbsent(job.id, _ -> new Run<>(job));
       Waiter<V> waiter = new Waiter<>(run, caller.call(), client, WAITER_BYTES + job.bytes, result);

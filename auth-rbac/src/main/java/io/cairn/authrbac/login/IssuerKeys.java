@@ -73,7 +73,7 @@ final class IssuerKeys {
   private final EventLog log;
   private final FairQueue<KeySet> queue;
 
-  // Set by the thread that starts a read in the background, and cleared when that has ended.
+  // Set by the thread that starts a read in the background, and cleared when the read is complete.
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
 
   // Written by the lane, read by any thread.
@@ -116,7 +116,7 @@ final class IssuerKeys {
   }
 
   /**
-   * Reads the keys, unless that was tried a moment ago. The result fails with a {@link
+   * Reads the keys, unless the last attempt was too recent. The result fails with a {@link
    * TokenRefusal} if there are no usable keys afterwards.
    */
   CompletableFuture<KeySet> refresh(Caller caller) {

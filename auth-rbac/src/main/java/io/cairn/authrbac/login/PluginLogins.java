@@ -49,7 +49,7 @@ public final class PluginLogins {
   }
 
   /**
-   * Finds the account. Results are not cached, so a change of the accounts counts at once.
+   * Finds the account. Results are not cached, so a change of the accounts takes effect at once.
    *
    * @param fingerprint equal for logins with the same name and password, which share one check
    */

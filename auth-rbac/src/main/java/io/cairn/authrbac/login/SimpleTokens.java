@@ -208,7 +208,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     }
     UserRecord user = users.findUser(token.user);
     if (token.roles != null && user == null) {
-      // Use does not extend the token, so that an account that the plugin has lost ends too.
+      // Use does not extend this token, so the token expires even if the plugin no longer has the
+      // account.
       return CompletableFuture.completedFuture(
           new Identity(token.user, users.revision(), token.roles));
     }

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class Admission {
-  /** A row is copied by every change, and has to fit into one message of a snapshot. */
+  /**
+   * The maximum size of a row. Every change copies the row, and the row has to fit into one message
+   * of a snapshot.
+   */
   static final int ROW_BYTES_MAX = 8 << 20;
 
   private final long bytesMax;
@@ -58,7 +61,8 @@ final class Admission {
   }
 
   /**
-   * The memory that a command adds. Setting up root is free, so that auth can always be enabled.
+   * The memory that a command adds. The user and the role root are not charged, so that auth can
+   * always be enabled.
    */
   private static long growth(RbacState state, AuthRequest command) {
     return switch (command) {

@@ -88,7 +88,9 @@ public final class RbacAccess implements AccessControl {
     }
   }
 
-  /** Reuses unchanged users and roles, so that installing a snapshot does not double them. */
+  /**
+   * Reuses unchanged users and roles, so that installing a snapshot does not double their memory.
+   */
   private RbacState withRow(RbacState loaded, Bytes key, Bytes value) {
     try {
       return switch (AccessTable.kindOf(key)) {

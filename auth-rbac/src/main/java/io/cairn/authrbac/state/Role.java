@@ -141,7 +141,10 @@ final class Role {
     return index < count() && permission(index).range().equals(range);
   }
 
-  /** The first permission for {@code range}, or else the first one with a greater key. */
+  /**
+   * The position of the first permission for {@code range}, or else of the first permission with a
+   * greater key.
+   */
   private int positionOf(KeyRange range) {
     int low = 0;
     int high = count();
@@ -163,7 +166,10 @@ final class Role {
     return low;
   }
 
-  /** Optionally removes the permission at {@code index}, and inserts one unless it is empty. */
+  /**
+   * Removes the permission at {@code index} if {@code removes} is set, and inserts {@code inserted}
+   * there unless it is empty.
+   */
   private Role splice(int index, boolean removes, Bytes inserted) {
     int next = removes ? index + 1 : index;
     int shift = offsets[index] + inserted.length() - offsets[next];

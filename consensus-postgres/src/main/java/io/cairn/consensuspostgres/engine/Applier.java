@@ -52,7 +52,7 @@ final class Applier {
     return queuedBytes.get() < queuedBytesMax;
   }
 
-  /** Queues entries. {@code changes} has the changes among them by index. */
+  /** Queues entries. {@code changes} holds the membership changes among the entries, by index. */
   void submit(List<CommittedEntry> entries, Map<Long, ConfigurationChange> changes) {
     long sum = 0;
     for (CommittedEntry entry : entries) {

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Measures how long the other members have been silent, by this member's clock.
  *
  * <p>Silence counts only while this member reaches the journal, because an outage of the database
- * silences everyone.
+ * silences all members.
  */
 @OnLane("journal")
 final class Attendance {

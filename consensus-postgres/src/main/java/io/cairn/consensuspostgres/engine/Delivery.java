@@ -33,7 +33,9 @@ final class Delivery {
     return held;
   }
 
-  /** Nothing follows {@link #held} until a snapshot that covers {@code start} is installed. */
+  /**
+   * Delivers nothing after {@link #held} until a snapshot that covers {@code start} is installed.
+   */
   void awaitSnapshot(long start) {
     proposals.skipThrough(start);
   }

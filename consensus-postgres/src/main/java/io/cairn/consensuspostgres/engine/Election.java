@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who leads. A term begins with a compare-and-set in the journal, which also appends an
- * empty entry, so each term has one leader. Timeouts only decide when a member tries.
+ * Decides which member leads. A term begins with a compare-and-set in the journal, which also
+ * appends an empty entry, so each term has one leader. Timeouts only decide when a member tries.
  */
 @OnLane("journal")
 final class Election {
@@ -28,18 +28,25 @@ final class Election {
   private final Attendance attendance;
   private final long electionNanos;
 
-  /** The silence of the leader after which this member campaigns; it differs between members. */
+  /**
+   * How long the leader may be silent before this member campaigns. The timeout differs between
+   * members.
+   */
   private final long timeoutNanos;
 
   /**
-   * This process does not lead in this term or an earlier one. A former process, or this one before
-   * it lost the journal, may have decided in those terms that leases have expired.
+   * The highest term in which this process must not lead. In terms up to this one, an earlier
+   * process may have decided that leases have expired. So may this process, before it lost contact
+   * with the journal.
    */
   private long spentTerm = -1;
 
   private @Nullable Transfer transfer;
 
-  /** The head when the journal first showed the target of the transfer as leader; else 0. */
+  /**
+   * The head's index when the journal first showed the target of the transfer as leader; otherwise
+   * 0.
+   */
   private long transferIndex;
 
   Election(long self, Attendance attendance, long electionNanos, Rng rng) {
@@ -61,13 +68,13 @@ final class Election {
     return new Leadership(head.term(), leads ? self : 0, leads);
   }
 
-  /** The leadership of a member that has lost the journal. */
+  /** The leadership of a member that has lost contact with the journal. */
   Leadership resign(long term) {
     spentTerm = spentTerm < 0 ? spentTerm : term;
     return new Leadership(term, 0, false);
   }
 
-  /** The append that begins the next term, if this member should try that. */
+  /** Returns the append that begins the next term, or null if this member should not campaign. */
   Request.@Nullable Append campaign(Head head, AppliedPoint applied) {
     Transfer wanted = transfer;
     if (wanted != null && wanted.term == head.term()) {
@@ -109,7 +116,10 @@ final class Election {
     }
   }
 
-  /** Completes the transfer once its target has read that it leads, or fails it when it is late. */
+  /**
+   * Completes the transfer once its target has read that it leads, or fails the transfer after its
+   * deadline.
+   */
   void followTransfer(Head head, long nowNanos) {
     Transfer wanted = transfer;
     if (wanted == null) {

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * read, a hint, missing entries or the heartbeat. Everything that arrives during an exchange shares
  * the next one.
  *
- * <p>After a failure the next exchange carries no batch. It fences the failed one, and its receipt
- * shows whether the batch was appended. Only then is the batch sent again (C3).
+ * <p>After a failure the next exchange carries no batch. It fences the failed exchange, and its
+ * receipt shows whether the batch was appended. Only then is the batch sent again (C3).
  */
 @OnLane("journal")
 final class ExchangeLoop {
@@ -70,7 +70,7 @@ final class ExchangeLoop {
   private long confirmedNanos;
 
   // Written by the journal lane; any thread reads immutable values. The leadership is replaced
-  // before the reads of a response are answered (C16).
+  // before a response completes any reads (C16).
   private volatile @Nullable Head head;
   private volatile Leadership leadership;
 
@@ -162,7 +162,7 @@ final class ExchangeLoop {
             .after(options.heartbeatMillis() * NANOS_PER_MILLI, lane, this::tick);
   }
 
-  /** Another member reports that the log has reached {@code index}. */
+  /** Called when another member reports that the log has reached {@code index}. */
   void hinted(long index) {
     hintedIndex = Math.max(hintedIndex, index);
     advance();
@@ -240,7 +240,10 @@ final class ExchangeLoop {
         });
   }
 
-  /** Creates the journal after this member's state, which {@link Housekeeping} then stores. */
+  /**
+   * Creates the journal with a log that begins after this member's state. {@link Housekeeping} then
+   * stores that state as a snapshot.
+   */
   private void seed() {
     AppliedPoint point = applier.point();
     await(
@@ -293,7 +296,7 @@ final class ExchangeLoop {
     head = confirmed;
     confirmedNanos = environment.time().nanos();
     proposals.settle(response.receipt());
-    // A full database may confirm every exchange that has no batch.
+    // A database with a full disk may still confirm exchanges that carry no batch.
     if (hadAppend || !proposals.hasWaiting()) {
       outage.ended();
     }
@@ -343,7 +346,10 @@ final class ExchangeLoop {
     return environment.exit().fail(message, new ConsensusException(Kind.LOG, message));
   }
 
-  /** Answers everything that waits, and runs {@code ended} after the last call of the machine. */
+  /**
+   * Completes all waiting requests, and runs {@code ended} after the last call to the state
+   * machine.
+   */
   void stop(Runnable ended) {
     stopped = true;
     proposals.drain(reads.arrived);

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 /**
  * Keeps the journal small, and loads its snapshot when this member is behind the log's start.
  *
- * <p>The leader repeats three steps. It closes the current segment when that has grown, stores a
- * snapshot that covers it, and drops it. The head shows which step is next, so any leader can go
- * on.
+ * <p>The leader repeats three steps. It closes the current segment when the segment is large
+ * enough, stores a snapshot that covers the segment, and drops the segment. The head shows which
+ * step is next, so any leader can go on.
  */
 @OnLane("journal")
 final class Housekeeping {
@@ -65,7 +65,8 @@ final class Housekeeping {
     if (busy || environment.time().nanos() - nextStepNanos < 0) {
       return;
     }
-    // The old snapshot, the segment and the new snapshot stay below three times the state.
+    // Together, the old snapshot, the segment and the new snapshot stay below three times the size
+    // of the state.
     boolean full = head.segmentBytes() > Math.max(segmentBytesMin, head.snapshot().bytes() / 4 * 3);
     if (delivery.held() < head.start()) {
       if (head.isComplete()) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Passes proposals and reads from any thread to the journal lane, and bounds proposals (C6). */
 @ThreadSafe
 final class Inbox {
-  /** One part in this many of each bound is reserved for clients that are not busy. */
+  /** The fraction 1/RESERVE of each bound is reserved for clients that are not busy. */
   private static final int RESERVE = 8;
 
   /** A read that waits for its index. */

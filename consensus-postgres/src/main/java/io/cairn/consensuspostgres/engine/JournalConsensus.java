@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Consensus by a journal that all members share (C1-C16). */
 @ThreadSafe
 public final class JournalConsensus implements Consensus, MetricSource, HealthCheck {
-  /** The smallest segment after which a server stores a snapshot. */
+  /** The minimum segment size at which a server stores a snapshot. */
   public static final long SEGMENT_BYTES_MIN = 64 << 20;
 
   /** The surroundings of the engine. The disk is the member's data directory. */

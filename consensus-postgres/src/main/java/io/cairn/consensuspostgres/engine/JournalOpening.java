@@ -24,7 +24,7 @@ public final class JournalOpening {
   private final long epochIfNew;
   private final CompletableFuture<Long> cluster = new CompletableFuture<>();
 
-  /** Draws the ids of a journal that does not exist yet. */
+  /** Generates random ids, for use if the journal does not exist yet. */
   public JournalOpening(Journal journal, Scheduler scheduler, EventLog log, Rng rng) {
     this.journal = journal;
     this.scheduler = scheduler;
@@ -34,7 +34,9 @@ public final class JournalOpening {
     this.epochIfNew = rng.next() | 1;
   }
 
-  /** Creates the journal if necessary. The result never completes if {@code stop} does first. */
+  /**
+   * Creates the journal if necessary. The result never completes if {@code stop} completes first.
+   */
   @OnLane("any")
   public CompletableFuture<Long> open(CompletableFuture<?> stop) {
     var _ =

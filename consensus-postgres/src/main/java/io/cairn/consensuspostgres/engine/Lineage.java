@@ -7,7 +7,10 @@ import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import java.io.IOException;
 
-/** Tracks which history of the journal this member depends on, and stops it on another (J5). */
+/**
+ * Tracks which history of the journal this member depends on, and stops the member if the journal
+ * shows a different history (J5).
+ */
 @OnLane("journal")
 final class Lineage {
   private final JournalConsensus.Environment environment;

@@ -76,7 +76,7 @@ final class Proposals {
     return new Request.Append(entries.size(), BatchFormat.encode(entries), false, 0, 0);
   }
 
-  /** Decides the batch in doubt by the receipt in an accepted response. */
+  /** Uses the receipt in an accepted response to decide whether the batch in doubt was appended. */
   void settle(Response.Receipt receipt) {
     if (isInDoubt() && receipt.sequence() == doubtfulSequence) {
       appended.add(new Appended(receipt.first(), receipt.term(), inDoubt));

@@ -9,7 +9,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The reads that wait for an index. Only an exchange that began after a read answers it (C7). */
+/**
+ * The reads that wait for an index. Only an exchange that began after a read can complete that read
+ * (C7).
+ */
 @OnLane("journal")
 final class Reads {
   /** Reads that arrived after the newest exchange began. */

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class Snapshots {
   private static final int CHUNK_BYTES = 128 << 10;
 
-  /** Chunks must be larger than batches when the upload competes with writes, or it never ends. */
+  /**
+   * The chunk size for an upload that competes with writes. Its chunks must be larger than the
+   * batches, or the upload never finishes.
+   */
   private static final int HURRIED_CHUNK_BYTES = 4 << 20;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;

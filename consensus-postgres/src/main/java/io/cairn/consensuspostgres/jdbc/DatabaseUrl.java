@@ -39,7 +39,10 @@ public final class DatabaseUrl {
           "require_auth", "requireAuth",
           "sslnegotiation", "sslNegotiation");
 
-  /** The journal decides these itself: it finds the primary, and has its own timeouts. */
+  /**
+   * The parameters that are ignored, because the journal finds the primary itself and has its own
+   * timeouts.
+   */
   private static final Pattern IGNORED =
       Pattern.compile(
           "target_session_attrs|targetServerType|load_balance_hosts|loadBalanceHosts|keepalives\\w*"
@@ -57,8 +60,8 @@ public final class DatabaseUrl {
   }
 
   /**
-   * Parses {@code postgresql://user@host:port,host:port/database?name=value}, the same after {@code
-   * jdbc:}, or {@code host=... dbname=...}.
+   * Parses {@code postgresql://user@host:port,host:port/database?name=value}, that URL with the
+   * prefix {@code jdbc:}, or {@code host=... dbname=...}.
    *
    * @throws IllegalArgumentException if the text is malformed
    */
@@ -99,12 +102,12 @@ public final class DatabaseUrl {
     return given;
   }
 
-  /** A plus sign is a space for JDBC, and itself for libpq. */
+  /** Decodes a part of a URL. A plus sign means a space for JDBC, but is literal for libpq. */
   private static String decode(String text, boolean isJdbc) {
     try {
       return URLDecoder.decode(isJdbc ? text : text.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException _) {
-      throw malformed(); // The cause would quote the text.
+      throw malformed(); // The cause is omitted, because its message would quote the URL.
     }
   }
 
@@ -168,7 +171,7 @@ public final class DatabaseUrl {
       }
       properties.put(name, value);
     });
-    // As in libpq, a root certificate that is named is also used.
+    // As in libpq, naming a root certificate turns on verification.
     if (properties.remove("sslrootcert", "system")) {
       properties.put("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
       properties.put("sslmode", "verify-full");

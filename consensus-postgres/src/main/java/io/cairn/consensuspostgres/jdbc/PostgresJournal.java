@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A journal in a schema of a PostgreSQL database. Exchanges have a connection of their own, so that
+ * A journal in a schema of a PostgreSQL database. Exchanges use a separate connection, so that
  * snapshots do not delay them.
  */
 @ThreadSafe

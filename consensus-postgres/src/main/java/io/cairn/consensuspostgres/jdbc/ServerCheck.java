@@ -63,7 +63,10 @@ final class ServerCheck {
     passed = true;
   }
 
-  /** A running member only warns, because a new primary may have such standbys for a while. */
+  /**
+   * Refuses a server that has only asynchronous standbys. A running member only warns, because a
+   * new primary may have such standbys for a while.
+   */
   private void asynchronous(String standbys) {
     String message =
         "the database has only asynchronous standbys (%s), so a fail-over can lose acknowledged writes; set synchronous_standby_names, or accept that with --postgres-allow-async-standbys"

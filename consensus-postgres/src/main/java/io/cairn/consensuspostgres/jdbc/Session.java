@@ -50,7 +50,7 @@ final class Session {
   private @Nullable Connection connection;
   private int host;
 
-  // Written by the lane and read by the watchdog. A race closes a connection needlessly at worst.
+  // Written by the lane and read by the watchdog. At worst, a race closes a connection needlessly.
   private volatile @Nullable Socket socket;
   private volatile long deadlineNanos;
   private volatile boolean working;
@@ -101,7 +101,10 @@ final class Session {
     }
   }
 
-  /** Makes the next connection try another host first: a deposed primary may still accept one. */
+  /**
+   * Makes the next connection try another host first: a deposed primary may still accept
+   * connections.
+   */
   void preferNextHost() {
     preferred.compareAndSet(host, (host + 1) % database.url().hosts().size());
   }
@@ -223,8 +226,8 @@ final class Session {
   }
 
   /**
-   * If its wait for the standby is cancelled, a commit succeeds with only a warning, although it
-   * may not have been replicated (J2).
+   * Fails on a warning from the server. If a commit's wait for the standby is cancelled, the commit
+   * succeeds with only a warning, although it may not have been replicated (J2).
    */
   static void requireNoWarning(@Nullable SQLWarning first) {
     for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {

@@ -34,6 +34,7 @@ public record Request(
    *
    * @param ifEmpty whether it is appended only to an empty log
    * @param ifTerm if this is not 0, the batch is appended only in this term, and begins the next
+   *     term
    * @param leader the leader of the term that the batch begins
    */
   public record Append(int count, Bytes data, boolean ifEmpty, long ifTerm, long leader) {}

@@ -17,7 +17,9 @@ public record Response(
     Verdict verdict, Head head, Receipt receipt, List<Presence> members, List<Batch> batches) {
   /** Whether the request took effect. */
   public enum Verdict {
-    /** The request took effect. Its append may have failed its condition. */
+    /**
+     * The request took effect. Its batch was not appended if the batch's condition did not hold.
+     */
     ACCEPTED,
     /** The journal has recorded a later exchange or another process of the member (J4). */
     FENCED,

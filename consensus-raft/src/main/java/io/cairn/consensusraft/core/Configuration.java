@@ -40,7 +40,7 @@ public final class Configuration {
     return configuration;
   }
 
-  /** This configuration with {@code member}, instead of any with the same id. */
+  /** Returns a copy with {@code member}, which replaces any member with the same id. */
   public Configuration with(Member member) {
     List<Member> result = new ArrayList<>(without(member.id).members);
     int at = 0;
@@ -106,7 +106,7 @@ public final class Configuration {
     return voters.length / 2 + 1;
   }
 
-  /** Whether the voters among two different members form a majority. */
+  /** Whether two different members together form a majority of the voters. */
   boolean isQuorum(long one, long other) {
     return (isVoter(one) ? 1 : 0) + (isVoter(other) ? 1 : 0) >= quorum();
   }
@@ -116,7 +116,7 @@ public final class Configuration {
     return voters[position];
   }
 
-  /** Whether messages of this sender and incarnation may count. */
+  /** Whether messages from this member and incarnation are accepted. */
   boolean admits(long id, long incarnation) {
     Member member = find(id);
     return member == null || member.incarnation == 0 || member.incarnation == incarnation;

@@ -39,7 +39,7 @@ final class CoreState {
   /** The last index up to which this member's log is known to equal that of this term's leader. */
   long verified;
 
-  /** The last index that this member has acknowledged to that leader. */
+  /** The last index that this member has acknowledged to this term's leader. */
   long accepted;
 
   Configuration configuration;

@@ -9,8 +9,9 @@ import java.util.Deque;
  * be committed.
  *
  * <p>Persists are numbered by tokens and complete in order. When the log is truncated while
- * persists are in flight, the entries that they write after the truncation point are void: their
- * completion must not count for the entries that replace them, which belong to a later token.
+ * persists are in flight, the entries that they write after the truncation point are void. The
+ * completion of those persists must not count for the replacement entries, which belong to a later
+ * token.
  */
 final class Durability {
 
@@ -105,7 +106,7 @@ final class Durability {
   }
 
   void addTo(Fingerprint print) {
-    // Tokens grow for ever; states differ only in the distance between them.
+    // Tokens only grow, so the fingerprint includes only the differences between them.
     print.add(durable).add(commit).add(pending.size());
     pending.forEach(p -> print.add(p.last).add(p.commit));
   }

@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a step asks for, in the order of the components. The lists belong to the receiver.
+ * The work that a step asks for, to be done in the order of the record's components. The receiver
+ * owns the lists.
  *
  * @param persist entries and hard state to make durable, or null for none
  * @param send messages to other members
@@ -73,12 +74,15 @@ public record Effects(
     /** The new leader has not committed an entry of its own term yet. Nothing was appended. */
     TERM_START_PENDING,
     /**
-     * Another entry has replaced it in the log. It will certainly not be applied once that entry,
-     * or any other, is committed at its index; until then a leader that still has it may bring it
-     * back.
+     * Another entry has replaced the proposal's entry in the log. The proposal is certainly lost
+     * once a different entry is committed at that index. Until then, a leader that still has the
+     * proposal's entry may restore it.
      */
     DISPLACED,
-    /** The log around it was replaced by a snapshot. It may or may not have been applied. */
+    /**
+     * A snapshot has replaced the log that held the proposal. The proposal may or may not have been
+     * applied.
+     */
     UNKNOWN,
     /** The leader changed while a read waited. */
     LEADER_CHANGED
@@ -106,8 +110,9 @@ public record Effects(
   public record RoleView(RoleKind kind, long leader, long term, boolean ready, long commit) {}
 
   /**
-   * {@code to} needs the entries from {@code from} on, at most {@code bytesMax} of them. That may
-   * be this member, which then applies them.
+   * A request to read entries back from the log for member {@code to}, starting at index {@code
+   * from} and limited to {@code bytesMax}. If {@code to} is this member, the entries are to be
+   * applied.
    */
   public record Page(long to, long from, int bytesMax) {}
 }

@@ -83,7 +83,7 @@ final class Elections {
     poll(candidate);
   }
 
-  /** A candidate's vote for itself counts once it is durable, like any other. */
+  /** Counts a candidate's vote for itself once that vote is durable, as for any other vote. */
   void onPersisted() {
     if (state.role instanceof Candidate candidate
         && !candidate.pre

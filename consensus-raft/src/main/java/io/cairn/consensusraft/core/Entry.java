@@ -34,8 +34,8 @@ public record Entry(
   public static final int OVERHEAD_BYTES = 48;
 
   /**
-   * Stands for the payload of an entry whose content is in stable storage only. Recognized by its
-   * identity: a payload may have any bytes.
+   * The placeholder for the payload of an entry whose content is only in stable storage. It is
+   * compared by identity, because a real payload may contain any bytes.
    */
   private static final Bytes STORED = Bytes.utf8("in the log");
 

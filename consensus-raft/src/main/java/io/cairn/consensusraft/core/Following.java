@@ -35,7 +35,7 @@ final class Following {
 
   void onCommitNotice(Message.CommitNotice notice) {
     follow(notice.header().from());
-    // As with an append: this leader may still replace the entries after that index.
+    // As with an append, this leader may still replace the entries after the notice's index.
     if (state.log.term(notice.index()) == notice.term()) {
       state.commitTo(Math.min(notice.commit(), notice.index()));
     }
@@ -71,7 +71,7 @@ final class Following {
       return;
     }
     state.log.resetTo(point.index(), point.term(), state.handedOut, state.out);
-    // All entries of the old log from that index on are void, durable or not.
+    // All entries of the old log from the snapshot's index on are void, durable or not.
     state.durability.truncatedFrom(point.index());
     state.commit = point.index();
     state.handedOut = point.index();
@@ -123,8 +123,8 @@ final class Following {
   }
 
   /**
-   * Appends the entries that are missing. The entries after them are truncated only if one
-   * conflicts: a delayed append that ends early says nothing about later entries.
+   * Appends the entries that are missing. The log is truncated only at a conflicting entry, because
+   * a delayed append that ends early says nothing about later entries.
    */
   private void appendMissing(List<Entry> entries) {
     for (Entry entry : entries) {

@@ -12,8 +12,8 @@ package io.cairn.consensusraft.core;
  */
 public record Forwarded(long member, long boot, long sequence) {
   /**
-   * The origin of an entry that was certainly not forwarded. An entry without any origin may have
-   * been: an earlier process wrote it to the log, which does not store origins.
+   * The origin of an entry that was certainly not forwarded. In contrast, an entry with a null
+   * origin may have been forwarded, because the log does not store origins across a restart.
    */
   public static final Forwarded NOT_FORWARDED = new Forwarded(0, 0, 0);
 }

@@ -6,7 +6,7 @@ package io.cairn.consensusraft.core;
  *
  * @param term the newest term it has seen
  * @param vote the candidate it voted for in that term, or 0
- * @param commit a lower bound of the commit index; may lag behind, unlike the others
+ * @param commit a lower bound of the commit index; unlike term and vote, it may be out of date
  */
 public record HardState(long term, long vote, long commit) {
   /** The state of a new member. */

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.core;
 
-/** The unacknowledged appends of a pipeline: a ring of (last index, bytes), bounded in both. */
+/**
+ * The unacknowledged appends of a pipeline: a ring of (last index, bytes), bounded by count and by
+ * bytes.
+ */
 final class Inflight {
   private final int countMax;
   private final long bytesMax;

@@ -41,7 +41,10 @@ public sealed interface Input {
   /** A linearizable read; {@code origin} is returned with its read index. */
   record ReadIndex(Object origin) implements Input {}
 
-  /** The oldest reads have timed out for their callers and need no index; oldest first. */
+  /**
+   * Reports that the oldest reads have timed out and no longer need a read index. The origins are
+   * listed oldest first.
+   */
   record ReadsExpired(List<?> origins) implements Input {}
 
   /** Requests a transfer of leadership to a voter. */
@@ -71,7 +74,7 @@ public sealed interface Input {
    * Entries that were read back for a follower, or to be applied here.
    *
    * @param prevIndex the index before the first of them
-   * @param prevTerm the term there
+   * @param prevTerm the term of the entry at {@code prevIndex}
    */
   record Paged(long to, long prevIndex, long prevTerm, List<Entry> entries) implements Input {}
 

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The tail of the log in memory: the entries after {@code base} up to {@code last}.
  *
  * <p>Older entries are in stable storage down to {@code cut}; a follower that needs even older ones
- * gets a snapshot. Entries that are not applied yet are always here: {@code base <= applied}. But
- * if they are many, some are {@linkplain #store stored}: only their term and kind are in memory,
- * until their content is read back.
+ * gets a snapshot. Entries that are not applied yet are always here: {@code base <= applied}. If
+ * there are many such entries, some are {@linkplain #store stored}: only their term and kind are in
+ * memory, until their content is read back.
  */
 final class Log {
   // Entry i is at i & (ring.length - 1); the length is a power of two.
@@ -39,10 +39,13 @@ final class Log {
   /** The weight of the entries after {@code base} up to {@code acknowledged}, stored or not. */
   private long acknowledgedBytes;
 
-  /** The last durable index that {@link #store} has considered. */
+  /** The last durable index that {@link #store} has examined. */
   private long considered;
 
-  /** The newest stored entry without a forwarded origin, shared by all similar entries. */
+  /**
+   * The newest stored entry without a forwarded origin. Stored entries with the same term and
+   * origin share this object.
+   */
   private @Nullable Entry shared;
 
   /** The lowest index that was handed out earlier and is void; 0 for none. */
@@ -109,7 +112,7 @@ final class Log {
     return find(index).kind();
   }
 
-  /** The entry at an index that is in memory; a stored one has no payload. */
+  /** The entry at an index that is in memory; a stored entry has no payload. */
   Entry entry(long index) {
     Entry entry = find(index);
     return entry.isStored() ? entry.at(index) : entry;
@@ -147,8 +150,8 @@ final class Log {
 
   /**
    * Releases the content of entries after {@code handedOut} that have become durable since the last
-   * call, while those in memory weigh more than {@code bytesMax}. They are the last that will be
-   * needed.
+   * call, until the entries in memory weigh at most {@code bytesMax}. These entries are chosen
+   * because they will be needed last.
    */
   void store(long handedOut, long durable, long bytesMax) {
     if (bytes > bytesMax) {
@@ -165,7 +168,10 @@ final class Log {
     considered = Math.max(considered, durable);
   }
 
-  /** Origins of this member's own proposals are known here only. */
+  /**
+   * Returns the entry without its content. The origin is kept, because the origins of this member's
+   * proposals are recorded nowhere else.
+   */
   private Entry stored(Entry entry) {
     Entry alike = shared;
     if (alike != null
@@ -198,7 +204,7 @@ final class Log {
     ring[slot(entry.index())] = entry;
   }
 
-  /** Removes the entries from {@code from} on; a leader may bring them back. */
+  /** Removes the entries from {@code from} on; a leader may send them again. */
   void truncateFrom(long from, EffectsBuilder out) {
     InvariantViolation.check(from > base, "applied entries are never truncated");
     for (long index = last; index >= from; index--) {
@@ -261,8 +267,8 @@ final class Log {
   }
 
   /**
-   * The entries from {@code from} on up to the first stored one, within {@code bytesMax} but at
-   * least one if there is one.
+   * Returns the entries from {@code from} on, stopping before the first stored entry. The result is
+   * limited to {@code bytesMax}, but includes at least one entry if any is available.
    */
   List<Entry> slice(long from, long bytesMax) {
     int size = 0;
@@ -292,8 +298,8 @@ final class Log {
   }
 
   /**
-   * The highest index up to {@code hint} whose entry has at most {@code term}; {@code floor} if
-   * memory does not reach back that far.
+   * Returns the highest index up to {@code hint} whose term is at most {@code term}, or {@code
+   * floor} if no such index is in memory.
    */
   long lastWithTermAtMost(long hint, long term, long floor) {
     long index = Math.min(hint, last);
@@ -323,8 +329,8 @@ final class Log {
   }
 
   /**
-   * Marks the entries that were read from stable storage at start as persisted, and as
-   * acknowledged, which they may have been.
+   * Marks the entries that were read from stable storage at start as persisted. They are also
+   * marked as acknowledged, because an earlier run may have acknowledged them.
    */
   void allPersisted() {
     persisted = last;
@@ -337,7 +343,7 @@ final class Log {
    * entries after {@code base} up to that index weigh no more than {@code bytesMax}. The index
    * decreases only when the log is truncated.
    *
-   * @return that index, but not more than {@code index}
+   * @return the acknowledged index, but at most {@code index}
    */
   long acknowledge(long index, long bytesMax) {
     while (acknowledged < index) {

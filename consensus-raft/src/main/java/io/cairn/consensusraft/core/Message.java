@@ -51,10 +51,10 @@ public sealed interface Message {
   record AppendAccepted(Header header, long match) implements Message {}
 
   /**
-   * The sender has no entry of that term at {@code rejectedIndex}.
+   * The sender's log does not match the leader's at {@code rejectedIndex}.
    *
    * @param hintIndex the last index where the logs may agree, by the sender's log
-   * @param hintTerm the sender's term there
+   * @param hintTerm the term of the sender's entry at {@code hintIndex}
    */
   record AppendRejected(Header header, long rejectedIndex, long hintIndex, long hintTerm)
       implements Message {}
@@ -86,6 +86,6 @@ public sealed interface Message {
   /** The response to {@link ReadIndexRequest}. */
   record ReadIndexResponse(Header header, long request, long index) implements Message {}
 
-  /** The sender's term is newer than that of the leader it heard from. */
+  /** Tells a leader that the sender has a newer term. */
   record StaleTerm(Header header) implements Message {}
 }

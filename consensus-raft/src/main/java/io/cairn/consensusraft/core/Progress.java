@@ -6,7 +6,7 @@ package io.cairn.consensusraft.core;
  *
  * <table>
  * <caption>States</caption>
- * <tr><th>state</th><th>sends</th><th>left for</th></tr>
+ * <tr><th>state</th><th>sends</th><th>next state</th></tr>
  * <tr><td>PROBE</td><td>one append at a time, to find where the logs agree</td><td>REPLICATE when
  * one
  *     is accepted; SNAPSHOT when the log is compacted beyond that index</td></tr>
@@ -48,8 +48,9 @@ final class Progress {
 
   /**
    * Whether the follower's next heartbeat response lets the leader resend entries that may be lost.
-   * Set once per heartbeat interval: each read-index round brings a response as well, and a
-   * follower that accepts no entries would be sent the same ones thousands of times a second.
+   * The flag is set only once per heartbeat interval, because each read-index round also produces a
+   * response. Otherwise a follower that accepts no entries would be sent the same entries thousands
+   * of times a second.
    */
   boolean mayRepeat = true;
 
@@ -137,7 +138,7 @@ final class Progress {
     }
   }
 
-  /** Whether this follower can take over the leadership sooner. */
+  /** Whether this follower can take over the leadership sooner than {@code other}. */
   boolean isBetterSuccessorThan(Progress other) {
     boolean follows = state == State.REPLICATE;
     return follows == (other.state == State.REPLICATE) ? match > other.match : follows;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("raft")
 public final class RaftCore {
-  /** Bytes of entries that stay in memory although every follower has them. */
+  /** The bytes of entries that are kept in memory even after every follower has received them. */
   private static final int SPARE_BYTES = 512 << 10;
 
   private final CoreState state;
@@ -53,8 +53,8 @@ public final class RaftCore {
   }
 
   /**
-   * Equal for members that will behave alike, apart from origins. Different states collide by
-   * chance only.
+   * Returns a hash that is equal for members that will behave alike, apart from origins. Different
+   * states collide only by chance.
    */
   public long fingerprint() {
     return state.fingerprint();
@@ -166,7 +166,7 @@ public final class RaftCore {
   private void enterNewerTerm(Message message) {
     Message.Header header = message.header();
     switch (message) {
-      case Message.VoteRequest _ -> {} // The voting rules decide whether its term counts.
+      case Message.VoteRequest _ -> {} // The voting rules decide whether to enter its term.
       case Message.VoteResponse response -> {
         // A granted pre-vote carries the term of a possible campaign, which no member has entered
         // yet.
@@ -191,11 +191,11 @@ public final class RaftCore {
   }
 
   /**
-   * Handles a message with an older term. A leader must learn of the newer term: otherwise a member
-   * whose term grew while it was cut off could never rejoin, because it ignores that leader, and
-   * with pre-vote it does not campaign. A candidate must learn of it as well: if it alone has the
-   * newest log, and each campaign raises its term by only one, a cluster in which the other terms
-   * grow as fast would never elect a leader.
+   * Handles a message with an older term. A stale leader must be told the newer term. Otherwise a
+   * member whose term grew during a partition could never rejoin: it ignores that leader, and with
+   * pre-vote it does not campaign. A stale candidate must be told too. It may be the only member
+   * with the newest log, and each campaign raises its term by only one. If the other terms grew as
+   * fast, the cluster would never elect a leader.
    */
   private void answerOldTerm(Message message) {
     long from = message.header().from();
@@ -300,8 +300,8 @@ public final class RaftCore {
   }
 
   /**
-   * Whether the entry's content is in memory. If not, requests a read of it and of some later
-   * entries.
+   * Whether the entry's content is in memory. If it is not, this method requests that the entry and
+   * some later entries be read from the log.
    */
   private boolean isInMemory(long index) {
     if (!state.log.isStored(index)) {
@@ -316,8 +316,8 @@ public final class RaftCore {
 
   /**
    * A membership change takes effect only once a restart will know that it is committed. Otherwise
-   * the last member of a cluster of two could be started again with the old configuration, and need
-   * the vote of the other one, which has left.
+   * the last member of a cluster of two could be started again with the old configuration, and
+   * would need the vote of the member that has left.
    */
   private boolean mayHandOut(Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION
@@ -343,8 +343,9 @@ public final class RaftCore {
     if (!(state.role instanceof Leader) || state.configuration.find(from) == null) {
       return;
     }
-    // The follower was in this term after its reads began, and so is the leader. If the two are a
-    // quorum, no later term had a leader by then, which is all that a round would prove.
+    // The follower was in this term after its reads began, and the leader is still in this term. If
+    // the two form a quorum, no later term had a leader when the reads began. A read-index round
+    // would prove nothing more.
     if (state.configuration.isQuorum(state.self, from) && state.termStarted()) {
       state.out.send(
           new Message.ReadIndexResponse(state.header(from), request.request(), state.commit));
@@ -402,12 +403,12 @@ public final class RaftCore {
     return state.view();
   }
 
-  /** The candidate it voted for in its term, or 0. */
+  /** The candidate that this member voted for in the current term, or 0. */
   public long vote() {
     return state.vote;
   }
 
-  /** The ticks since a member that does not lead has last heard from a leader. */
+  /** The ticks since this member last heard from a leader, if it is not the leader itself. */
   public int ticksOfSilence() {
     return state.electionElapsed;
   }

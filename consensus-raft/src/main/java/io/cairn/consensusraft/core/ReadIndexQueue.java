@@ -54,8 +54,8 @@ final class ReadIndexQueue {
   }
 
   /**
-   * Removes the oldest reads, which have timed out, except for those that the round serves.
-   * Otherwise they would fill the queue of a member that has no leader for a long time.
+   * Removes the oldest reads, which have timed out, except for those in the current round.
+   * Otherwise they would fill the queue of a member that stays without a leader for a long time.
    */
   void expired(List<?> oldest) {
     int first = waiting.isEmpty() ? -1 : oldest.indexOf(waiting.getFirst());

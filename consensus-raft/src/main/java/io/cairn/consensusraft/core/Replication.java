@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Replication {
   /**
    * A leader counts as stalled once it has applied nothing for this many election timeouts. Under
-   * load a single sync of a slow disk can take longer than one, and the next leader's disk is no
-   * faster: leadership would keep moving.
+   * load, a single sync of a slow disk can take longer than one timeout. The next leader's disk is
+   * no faster, so a lower limit would keep leadership moving.
    */
   private static final int STALL_TIMEOUTS = 5;
 
@@ -160,8 +160,8 @@ final class Replication {
         progress.mayRepeat = false;
         progress.paused = false;
         progress.due |= progress.match < state.log.last();
-        // The request to campaign may be lost too, or have come before the follower had applied a
-        // membership change.
+        // The request to campaign may also have been lost, or may have arrived before the follower
+        // applied a membership change.
         transferIfCaughtUp(leader, progress);
       }
     }
@@ -171,7 +171,7 @@ final class Replication {
     Progress progress = leader.find(done.to());
     if (progress != null && progress.state == Progress.State.SNAPSHOT) {
       progress.probeFrom(Math.max(progress.match, done.index()) + 1);
-      // After a failed transfer, the next response of the follower starts another.
+      // After a failed transfer, the follower's next response starts a new transfer.
       progress.paused = done.index() == 0;
     }
   }
@@ -298,9 +298,9 @@ final class Replication {
     if (leader.transferTo != 0 || leader.quietUntil > state.applied) {
       return DropReason.TRANSFERRING;
     }
-    // A single proposal of any size is accepted when no other is pending. Committed entries count
-    // until this member's disk has them: others may be faster, and until then the entries stay in
-    // memory.
+    // A single proposal of any size is accepted when no other is pending. Other members may have
+    // faster disks, so a committed entry may not be durable here yet. Such entries stay in memory
+    // and still count.
     long weight = leader.pendingBytes + payload.length();
     return leader.pendingBytes > 0 && weight > state.settings.pendingBytesMax()
         ? DropReason.OVERLOADED
@@ -406,11 +406,11 @@ final class Replication {
   }
 
   /**
-   * The voter that follows this leader and has acknowledged most; one that has lost contact only if
-   * there is no other. Among equals it is the one after the voter tried last, which may not
-   * campaign before it has applied a membership change. The first one tried is the one after this
-   * member: if the engines of several members hang, leadership reaches one that works, and does not
-   * alternate between two others.
+   * Returns the voter that has acknowledged the most entries, preferring voters that are
+   * replicating from this leader. Ties go to the next voter after the one tried last, because that
+   * one may be unable to campaign until it has applied a membership change. The first search starts
+   * after this member. So if the engines of several members hang, leadership reaches a working
+   * member and does not alternate between two that hang.
    */
   @Nullable Progress findSuccessor(Leader leader) {
     List<Progress> followers = leader.followers;

@@ -31,7 +31,8 @@ sealed interface Role {
     final boolean pre;
 
     /**
-     * The token with which its vote for itself becomes durable; the vote does not count earlier.
+     * The token of the persist that makes the candidate's own vote durable. The vote counts only
+     * after that persist.
      */
     final long voteToken;
 
@@ -96,8 +97,7 @@ sealed interface Role {
     long pendingBytes;
 
     /**
-     * The last applied entry at the latest check, if a later one was committed by then; otherwise
-     * -1.
+     * The applied index at the latest check, if it was below the commit index then; otherwise -1.
      */
     long lacksBehind = -1;
 

@@ -4,8 +4,8 @@ package io.cairn.consensusraft.core;
 /**
  * The bounds and periods of a core.
  *
- * @param electionTicks ticks without a leader before a follower campaigns; the actual number is
- *     drawn from here to twice this, exclusively
+ * @param electionTicks ticks without a leader before a follower campaigns; the actual timeout is
+ *     random, at least this value and less than twice this value
  * @param heartbeatTicks ticks between two heartbeats of a leader
  * @param preVote whether a member holds a pre-vote before it raises the term
  * @param appendBytesMax entry bytes per append message; a larger single entry is sent alone
@@ -16,8 +16,8 @@ package io.cairn.consensusraft.core;
  *     uncommitted ones, and those that its own disk lacks
  * @param readsMax read-index requests that wait for a round
  * @param windowBytesMax applied entries kept in memory for followers that lack them
- * @param backlogBytesMax entry bytes in memory beyond which the content of entries that a member
- *     has not applied stays in stable storage until then
+ * @param backlogBytesMax the limit on entry bytes in memory; beyond it, the content of unapplied
+ *     entries is kept only in stable storage until they are applied
  * @param unappliedBytesMax entry bytes beyond which a member acknowledges no further entries until
  *     it has applied more
  */
@@ -49,7 +49,9 @@ public record Settings(
     }
   }
 
-  /** etcd's proportions: one heartbeat per tick, the election timeout in ticks. */
+  /**
+   * Returns settings like etcd's: one heartbeat per tick, and the given election timeout in ticks.
+   */
   public static Settings of(int electionTicks) {
     return new Settings(
         electionTicks,

@@ -6,6 +6,6 @@ package io.cairn.consensusraft.core;
  *
  * @param index the last entry whose effect is in the state
  * @param term the term of that entry
- * @param configuration the membership in force there
+ * @param configuration the membership in force at that index
  */
 public record SnapshotPoint(long index, long term, Configuration configuration) {}

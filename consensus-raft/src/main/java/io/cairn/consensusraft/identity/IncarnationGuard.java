@@ -52,12 +52,13 @@ public final class IncarnationGuard {
   private final Supplier<Lane> lane;
   private final ProcessExit exit;
 
-  /** When a binding was last proposed, by member; as many as there are members. */
+  /** When a binding was last proposed, by member. The map has at most one entry per member. */
   private final TreeMap<Long, Proposed> proposed = new TreeMap<>();
 
   private long ticks;
 
-  // Set by the raft lane when a write of the records begins, cleared by their lane when it is over.
+  // Set by the raft lane when a write of the records begins, and cleared by the writing lane when
+  // the write is complete.
   private final AtomicBoolean isSaving = new AtomicBoolean();
 
   /** The number of ticks for which the last write has been in progress. */
@@ -89,7 +90,7 @@ public final class IncarnationGuard {
     Configuration members = core.configuration();
     records.know(members);
     if (!refusing.isEmpty()) {
-      exitIfRefused(); // A member that refuses may turn out to belong to the cluster.
+      exitIfRefused(); // A member that refused this member may since have joined the configuration.
     }
     if (members.members().size() <= 1) {
       return;
@@ -137,12 +138,12 @@ public final class IncarnationGuard {
    * Called when a peer refuses this member, because it has seen a later state of this data
    * directory, or another directory.
    *
-   * <p>One refusal by a known member is enough: the others may have been disconnected, and would
-   * accept votes of this member once the refusing one has failed. Until this member has found its
+   * <p>One refusal by a known member is enough: the other members may have been disconnected, and
+   * would accept this member's votes if the refusing member failed. Until this member has found its
    * cluster, a refusal by any member is enough, because a founder with an emptied directory knows
-   * only the other founders, which may all have been replaced. Otherwise the unknown members that
-   * refuse must be more than half as many as the known ones, so that a stray member of a former
-   * cluster cannot stop this one.
+   * only the other founders, which may all have been replaced. Otherwise refusals by unknown
+   * members count only if they outnumber half of the known peers, so that a stray member of a
+   * former cluster cannot stop this member.
    */
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {
@@ -160,9 +161,9 @@ public final class IncarnationGuard {
   }
 
   /**
-   * A leader's commit index for this member never exceeds the entries that this member has
-   * acknowledged. If the log ends before it, the directory has been replaced by an older copy. The
-   * core would detect that too, but not record it.
+   * Stops this member if a heartbeat shows that its directory was replaced by an older copy. The
+   * commit index in a heartbeat never exceeds the index that this member has acknowledged, so the
+   * log must reach that index. The core would detect the loss too, but would not record it.
    */
   public void check(Message message) {
     if (message instanceof Message.Heartbeat heartbeat

@@ -59,7 +59,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** The maximum number of records of members that are not in the configuration. */
   static final int UNKNOWN_MEMBERS_MAX = 64;
 
-  /** A restart count that no directory reaches. */
+  /** A restart count that no directory can reach. */
   private static final long DISOWNED = Long.MAX_VALUE;
 
   private final PeerIncarnationsFile file;
@@ -79,7 +79,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** Runs of members in {@link #seen} that were found to have lost data. */
   private final TreeMap<Long, Sender> runsWithLoss = new TreeMap<>();
 
-  /** The restart count with which messages of each member were last accepted; guarded likewise. */
+  /** The restart count with which messages of each member were last accepted. */
   private final TreeMap<Long, Long> heard = new TreeMap<>();
 
   /** The commit index of this member's own log. */
@@ -153,7 +153,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
 
   /**
    * Checks a handshake with its evidence. The run of an accepted member is recorded, so that no
-   * other run replaces it.
+   * other run can take its place.
    */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
@@ -185,7 +185,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
             .formatted(member, found);
   }
 
-  /** Describes how a later state of the directory is known to exist; null if it is not. */
+  /** Describes the evidence that a later state of the directory exists; null if there is none. */
   private static @Nullable String describeLoss(Seen known, long boot, DirectoryEvidence evidence) {
     if (known.boot == DISOWNED) {
       return "is an older copy, and has been refused before";
@@ -225,10 +225,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Records that another member has seen a later state of the directory of {@code self}, which is
-   * this member. That member may have failed when this one is started again, and repeated restarts
-   * would raise the restart count to the one seen, so a count is recorded that no directory
-   * reaches.
+   * Records that a peer has seen a later state of this member's directory. That peer may be down
+   * when this member is started again, and repeated restarts would raise the restart count to the
+   * count that the peer saw. This method therefore records a count that no directory can reach.
    */
   void disown(long self, long incarnation) {
     met(self, incarnation, DISOWNED);
@@ -253,7 +252,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     }
   }
 
-  /** Turns this member into a cluster of its own and removes the records of its former peers. */
+  /** Turns this member into a single-member cluster and removes the records of its former peers. */
   public synchronized void own(long self) {
     changed |= seen.remove(self) != null;
   }

@@ -15,11 +15,11 @@ import java.util.zip.CRC32C;
 
 /**
  * The file {@code PEERS} in the log's directory: version, count, then for each member id,
- * incarnation, boot, acknowledged index and the boot of that (8 bytes each, big endian); then for
- * each member, in the same order, the number of its run; then the commit index of this member's own
- * log at its last start, the count of its runs, and boot and number of each; and a CRC-32C. Earlier
- * versions write and read only the part up to the members. The file is replaced atomically, so a
- * crash leaves the old or the new one.
+ * incarnation, boot, acknowledged index and the boot of that acknowledgement (8 bytes each, big
+ * endian); then for each member, in the same order, the number of its run; then the commit index of
+ * this member's own log at its last start, the count of its runs, and boot and number of each; and
+ * a CRC-32C. Earlier versions write and read only the part up to the members. The file is replaced
+ * atomically, so a crash leaves the old or the new one.
  */
 public final class PeerIncarnationsFile {
   private static final String NAME = "PEERS";
@@ -46,14 +46,14 @@ public final class PeerIncarnationsFile {
     this.directory = directory;
   }
 
-  /** Whether a file of that name in the directory is this one, or its unfinished successor. */
+  /** Whether {@code name} is the name of this file or of the temporary file that replaces it. */
   public static boolean owns(String name) {
     return name.equals(NAME) || name.equals(UNFINISHED);
   }
 
   /**
-   * Whether the member may have met another one. Every start writes the file, so a missing file may
-   * have recorded one.
+   * Whether this member may have met another member. Every start writes the file, so a missing file
+   * was lost and may have recorded peers.
    */
   public boolean mayKnowOthers() throws IOException {
     return !disk.exists(path()) || !read().seen().isEmpty();

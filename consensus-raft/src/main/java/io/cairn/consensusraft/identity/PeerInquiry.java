@@ -36,7 +36,7 @@ public final class PeerInquiry {
     }
   }
 
-  /** Whether all reachable members have checked this one's directory. */
+  /** Whether all reachable members have checked this member's directory. */
   public boolean isOver() {
     if (ticksLeft > 0 && reachesAll()) {
       ticksLeft = 0;

@@ -32,7 +32,7 @@ public final class Inbox {
     NEWS,
     /** The result of work on one of the member's own lanes. */
     REPORT,
-    /** A proposal, while few are queued. */
+    /** A proposal, while few proposals are queued. */
     PROPOSAL,
     /** A request for a read index. */
     READ
@@ -155,7 +155,7 @@ public final class Inbox {
     wake(wake);
   }
 
-  /** Proposals have completed and no longer count toward the limit. */
+  /** Called when proposals have completed, so that they no longer count toward the limit. */
   public void leave(int proposals, long payloadBytes) {
     synchronized (lock) {
       count -= proposals;
@@ -226,7 +226,10 @@ public final class Inbox {
     return true;
   }
 
-  /** A single proposal of any size is accepted when no other is pending. */
+  /**
+   * Whether a further proposal would exceed the limits. A single proposal of any size is accepted
+   * when no other is pending.
+   */
   private boolean exceeds(int length, int countLimit, long bytesLimit) {
     return count >= countLimit || (count > 0 && bytes + length > bytesLimit);
   }

@@ -101,7 +101,7 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     inbox.report(new RaftRequests.Received(frame, weight));
   }
 
-  /** The raft lane has taken the frame. */
+  /** Called when the raft lane has taken the frame. */
   @SuppressWarnings("NullAway") // Every sender of a frame has a counter.
   public void taken(RaftRequests.Received received) {
     waitingBytes.get(received.frame().sender().id()).addAndGet(-received.weight());

@@ -24,7 +24,7 @@ public final class Peers {
   private final PeerNetwork network;
   private final FrameCodec.Sender self;
 
-  /** One frame per receiver that is being written. */
+  /** The frames that are being written, one per receiver. */
   private final List<Open> open = new ArrayList<>();
 
   private record Open(long to, FrameCodec.Writer writer) {}

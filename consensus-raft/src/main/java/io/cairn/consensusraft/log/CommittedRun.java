@@ -42,7 +42,7 @@ public final class CommittedRun {
       return inForce;
     }
 
-    /** Called when a snapshot with its own membership replaces the state. */
+    /** Called when a snapshot replaces the state, and with it the membership. */
     void replace(Configuration other) {
       inForce = other;
     }
@@ -122,7 +122,7 @@ public final class CommittedRun {
     return new CommittedRun(machine, inbox, committed, null, null, proposals, bytes);
   }
 
-  /** The state machine receives it as an empty entry. */
+  /** Creates the run for a binding, which the state machine receives as an empty entry. */
   private static CommittedRun ofBinding(
       Entry entry, StateMachine machine, Inbox inbox, ProposalTracker own) {
     var _ = own.originOf(entry);
@@ -161,7 +161,7 @@ public final class CommittedRun {
   public Input apply(Membership membership) {
     Input outcome;
     if (binding != null) {
-      // First, so that the binding is visible to readers of the state after this entry.
+      // This comes first, so that the binding is visible to readers of the state after this entry.
       membership.inForce = binding.apply(membership.inForce);
       machine.apply(entries);
       outcome = new Input.ConfigurationApplied(lastIndex(), membership.inForce);

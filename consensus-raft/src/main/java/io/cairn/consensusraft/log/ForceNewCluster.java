@@ -54,7 +54,7 @@ public final class ForceNewCluster {
     }
     long term = log.hardState().term() + 1;
     List<Entry> added = new ArrayList<>();
-    // Refused, and so without effect, if the member is a voter already.
+    // If the member is already a voter, this change is refused and has no effect.
     added.add(entry(log.lastIndex() + 1, term, Kind.PROMOTE, options.memberId()));
     for (long other : members) {
       added.add(entry(log.lastIndex() + 1 + added.size(), term, Kind.REMOVE, other));
@@ -77,7 +77,7 @@ public final class ForceNewCluster {
   /** The state that consensus starts from afterwards. */
   record Result(HardState hardState, List<Entry> entries) {}
 
-  /** All possible members at the end of the log. */
+  /** The ids of all members that may be in the configuration at the end of the log. */
   private static Set<Long> members(RecoveredLog log, AppliedPoint applied) {
     Set<Long> members = new TreeSet<>(Long::compareUnsigned);
     members.addAll(applied.configuration().voters());

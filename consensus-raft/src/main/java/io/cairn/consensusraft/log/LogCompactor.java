@@ -9,10 +9,10 @@ import java.util.TreeMap;
 
 /**
  * Decides how much of the log can be compacted. Entries that the state machine could still need
- * stay (C10). While there are other members, so do the entries that a slightly lagging member, or
- * one that is receiving a snapshot, will need next. More entries may be written during the check
- * and installation of a snapshot than the log usually keeps. They stay until the member has them,
- * or it would need one snapshot after another.
+ * stay (C10). The log also keeps the entries that a slightly lagging member, or a member that is
+ * receiving a snapshot, will need next. While a snapshot is checked and installed, more entries may
+ * be written than the log usually keeps. These entries stay until the receiver has them; otherwise
+ * it would need one snapshot after another.
  */
 @OnLane("raft")
 public final class LogCompactor {
@@ -21,15 +21,15 @@ public final class LogCompactor {
    *
    * @param entries the number of applied entries to keep, within the bound of bytes
    * @param bytes the bound for entries that other members may need
-   * @param bytesWhileSending the bound while a snapshot is sent to one of them, and until it has
-   *     the entries since
+   * @param bytesWhileSending the bound while a snapshot is sent to a member, and until that member
+   *     has the entries after the snapshot
    * @param memoryBytes how many bytes of applied entries stay in memory for followers
    */
   public record Kept(long entries, long bytes, long bytesWhileSending, int memoryBytes) {
     /** As many entries as etcd keeps. */
     public static final Kept STANDARD = new Kept(5000, 64 << 20, 512 << 20, 16 << 20);
 
-    /** The standard with another number of entries in the log and of bytes in memory. */
+    /** Returns the standard limits, with the given number of log entries and of bytes in memory. */
     public static Kept of(long entries, int memoryBytes) {
       return new Kept(entries, STANDARD.bytes, STANDARD.bytesWhileSending, memoryBytes);
     }
@@ -43,7 +43,7 @@ public final class LogCompactor {
 
   /** The entries that are kept for a member with a snapshot. */
   private static final class Pin {
-    /** The lowest index that the member may have. */
+    /** A lower bound of the last index that the member holds. */
     long index;
 
     boolean sending = true;
@@ -70,8 +70,8 @@ public final class LogCompactor {
   private Asked asked = new Asked(new LogWork.Cut(0, 0, 0), 0, 0);
 
   /**
-   * If nothing in this record has changed, neither has the result: an idle member need not wake its
-   * log lane.
+   * The inputs of a compaction. If they have not changed, the result is the same, so an idle member
+   * need not wake its log lane.
    */
   private record Asked(LogWork.Cut cut, long lastIndex, long term) {}
 

@@ -76,7 +76,9 @@ public final class LogOpening {
     }
   }
 
-  /** Creates a log that begins after {@code point}, as after installing a snapshot there. */
+  /**
+   * Creates a log that begins after {@code point}, as after installing a snapshot at that point.
+   */
   public static void begin(
       ConsensusOptions options,
       WalOptions walOptions,
@@ -157,8 +159,8 @@ public final class LogOpening {
   }
 
   /**
-   * The first entries of a cluster: one per member, committed by definition in term 1, because
-   * every founder writes the same.
+   * Writes the first entries of a cluster, one per member. They are committed by definition in term
+   * 1, because every founder writes the same entries.
    */
   private static Recovered found(Wal wal, ConsensusOptions options) throws IOException {
     List<Entry> entries = new ArrayList<>();

@@ -113,7 +113,7 @@ public final class LogPipeline {
     return inFlight == 0;
   }
 
-  /** Runs the last work, which has no result and after which none is accepted. */
+  /** Runs the final task, which has no result. No work is accepted afterwards. */
   public void finish(Runnable last) {
     if (inline) {
       last.run();

@@ -5,8 +5,8 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 
 /**
- * Seals the log once nothing has been written for a while. After that, a lost end is recognized as
- * damage, and not mistaken for a torn write.
+ * Seals the log once nothing has been written for a while. After sealing, a missing tail of the log
+ * is recognized as damage, and not mistaken for a torn write.
  */
 @OnLane("raft")
 public final class LogSealer {
@@ -18,7 +18,7 @@ public final class LogSealer {
   private long lastPersistNanos;
   private boolean due = true;
 
-  /** The log may end with entries of a former run. */
+  /** Creates a sealer for a log that may end with entries of an earlier run. */
   public LogSealer(LogWork log, LogPipeline logPipeline, TimeSource time) {
     this.log = log;
     this.logPipeline = logPipeline;

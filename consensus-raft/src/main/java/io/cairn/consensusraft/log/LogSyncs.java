@@ -46,7 +46,7 @@ public final class LogSyncs {
     return policy.overlaps();
   }
 
-  /** Queues a persist, and has it synced. */
+  /** Queues a persist and schedules its sync. */
   public void persist(Persist persist) {
     log.enqueue(persist);
     if (policy.overlaps() && !pipeline.isInline()) {
@@ -59,7 +59,7 @@ public final class LogSyncs {
   private void overlap() {
     long now = time.nanos();
     if (!busySlots.isEmpty() && beginsAt - now > 0) {
-      return; // That sync has yet to take the queue.
+      return; // The scheduled sync has not taken the queue yet, so it will cover this persist.
     }
     int slot = busySlots.nextClearBit(0);
     waitsForSlot = slot == Wal.SYNCS_MAX;
@@ -72,7 +72,10 @@ public final class LogSyncs {
     }
   }
 
-  /** An overlapping sync has completed. Returns the input for the core, if it has news. */
+  /**
+   * Called when an overlapping sync has completed. Returns the input for the core, or null if the
+   * sync made nothing new durable.
+   */
   public @Nullable Input completed(RaftRequests.Synced synced) {
     pipeline.done();
     busySlots.clear(synced.slot());
@@ -87,7 +90,10 @@ public final class LogSyncs {
     return isNews ? new Input.Persisted(durableToken) : null;
   }
 
-  /** Whether the outcome of work on the log is news, and not overtaken by an overlapping sync. */
+  /**
+   * Whether the outcome of work on the log is still new, that is, not already covered by an
+   * overlapping sync.
+   */
   public boolean isNews(Input outcome) {
     if (!(outcome instanceof Input.Persisted(long token))) {
       return true;

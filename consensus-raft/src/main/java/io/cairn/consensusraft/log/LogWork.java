@@ -49,10 +49,13 @@ public final class LogWork {
   // the bytes that the core lets proposals and followers have in flight.
   private final ConcurrentLinkedQueue<Persist> queue = new ConcurrentLinkedQueue<>();
 
-  /** The overlapping syncs that the log does not know to be complete, by token. */
+  /** The overlapping syncs whose completion has not been reported to the log, by token. */
   private final TreeMap<Long, PendingSync> unconfirmed = new TreeMap<>();
 
-  /** The token of the last persist that was appended, and of the last one that got a sync. */
+  /**
+   * The token of the last persist that was appended, and of the last persist for which a sync was
+   * started.
+   */
   private long appendedToken;
 
   private long coveredToken;
@@ -75,7 +78,10 @@ public final class LogWork {
     this.metrics = metrics;
   }
 
-  /** Called by the raft lane, which then has {@link #persist} run on the log lane. */
+  /**
+   * Queues a persist. The raft lane calls this method and then schedules {@link #persist} on the
+   * log lane.
+   */
   public void enqueue(Persist persist) {
     queue.add(persist);
   }
@@ -138,7 +144,10 @@ public final class LogWork {
     };
   }
 
-  /** Appends queued persists. All other work does this first, so that it keeps its order. */
+  /**
+   * Appends queued persists. All other work on the log calls this method first, so that operations
+   * stay in order.
+   */
   private void append(long bytesMax) throws IOException {
     long bytes = 0;
     while (bytes < bytesMax && !queue.isEmpty()) {
@@ -187,7 +196,7 @@ public final class LogWork {
    *
    * @param may entries up to this index are not needed
    * @param should entries after this index should be kept for followers
-   * @param bytesMax unless the log would be longer than this
+   * @param bytesMax the log size beyond which entries are no longer kept for followers
    */
   record Cut(long may, long should, long bytesMax) {}
 

@@ -21,10 +21,10 @@ public final class PendingInstall {
   private final LogPipeline logPipeline;
   private final CommittedRun.Membership membership;
 
-  /** The snapshot that the core decides on in this step. */
+  /** The snapshot on which the core decides in the current step. */
   private @Nullable ReceivedSnapshot asked;
 
-  /** The snapshot that the log records, with this token. */
+  /** The snapshot that is being recorded in the log, and the token of that persist. */
   private @Nullable ReceivedSnapshot recorded;
 
   private long token;
@@ -53,7 +53,10 @@ public final class PendingInstall {
             receivedSnapshot.point()));
   }
 
-  /** The core has decided: returns the index at which the log restarts, or 0. */
+  /**
+   * Called when the core has decided on the snapshot. Returns the index at which the log restarts,
+   * or 0.
+   */
   public long decided(Effects effects) {
     ReceivedSnapshot receivedSnapshot = asked;
     if (receivedSnapshot == null) {

@@ -17,8 +17,8 @@ final class RecentOrigins {
   /** The largest number of proposals that one member may have forwarded without an outcome. */
   static final int COUNT = 8192;
 
-  // By index, modulo their length. Index and term identify one entry, so an entry that another
-  // leader has overwritten is never mistaken for its replacement.
+  // These arrays are indexed by the log index modulo their length. Index and term identify one
+  // entry, so an entry that another leader has overwritten is never mistaken for its replacement.
   private final long[] indexes = new long[COUNT];
   private final long[] terms = new long[COUNT];
   private final @Nullable Forwarded[] origins = new Forwarded[COUNT];

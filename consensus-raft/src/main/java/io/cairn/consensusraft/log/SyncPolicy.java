@@ -18,10 +18,16 @@ final class SyncPolicy {
   /** Below this duration, the additional threads cost about as much as the wait. */
   private static final long SLOW_NANOS = 1_000_000;
 
-  /** Allows for two operations per sync on a volume of 3000 operations per second. */
+  /**
+   * This gap allows two operations per sync on a volume that is limited to 3000 operations per
+   * second.
+   */
   private static final long GAP_NANOS_MIN = 700_000;
 
-  /** A write waits for at most this fraction of a sync before its own begins. */
+  /**
+   * The number of gaps in the duration of one sync. A write waits for at most one gap before its
+   * own sync begins.
+   */
   private static final int GAPS_PER_SYNC = Wal.SYNCS_MAX - 1;
 
   /** How long syncs stay serial after overlapping has made them slower. */
@@ -68,7 +74,7 @@ final class SyncPolicy {
       overlaps = false; // Serial syncs have the same latency, with fewer operations.
       retryAt = now + Scale.nanos(RETRY_NANOS);
     } else if (median < Math.max(SLOW_NANOS, serialNanos / 2)) {
-      overlaps = false; // The disk has become faster, and is measured again.
+      overlaps = false; // The disk has become faster, so it is measured again.
     }
   }
 }

@@ -100,7 +100,7 @@ public final class ForwardedProposals {
     try {
       change = ChangeFormat.decode(payload);
     } catch (IllegalArgumentException e) {
-      // From a later version: every member would have to know this kind of change.
+      // This kind of change comes from a later version. Every member would have to know it.
       refuse(origin, Refusal.CHANGE_REFUSED);
       return;
     }

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each proposal is sent once, to one leader, under its own number, by which it is recognized
  * when its entry comes back. The terms of the log never decrease: once an entry of a later term is
- * committed, no further entry of an earlier term will be. A proposal to that earlier leader that
- * has not come back by then is certainly lost, unless its entry may have come back unrecognized.
+ * committed, no further entry of an earlier term will be. A proposal that was sent in an earlier
+ * term and has not come back by then is certainly lost. The exception is a proposal whose entry may
+ * have come back without its origin.
  */
 @OnLane("raft")
 public final class ProposalForwarder {
@@ -42,8 +43,8 @@ public final class ProposalForwarder {
     final long term;
 
     /**
-     * Whether entries of its term were applied without a known origin. The proposal may be one of
-     * them.
+     * Whether entries of the proposal's term were applied without a known origin. The proposal may
+     * be one of those entries.
      */
     boolean uncertain;
 
@@ -57,11 +58,11 @@ public final class ProposalForwarder {
   private final long self;
   private final long boot;
 
-  // By sequence, ascending; hence by term, ascending.
+  // Ordered by sequence number, and therefore also by term.
   private final LinkedHashMap<Long, Sent> sent = new LinkedHashMap<>();
   private long nextSequence = 1;
 
-  /** The term to whose leader the outstanding proposals were sent. */
+  /** The term of the leader to which the outstanding proposals were sent. */
   private long windowTerm;
 
   private long windowBytes;

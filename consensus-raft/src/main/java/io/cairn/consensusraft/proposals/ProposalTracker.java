@@ -32,15 +32,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  * <caption>Where a proposal can be</caption>
- * <tr><th>place</th><th>left for</th></tr>
- * <tr><td>waiting: in no log</td><td>the own log, when this member leads; sent, when another does;
- *     dropped at its deadline</td></tr>
- * <tr><td>held: refused for a moment</td><td>waiting, at the next tick or change of leader</td></tr>
+ * <tr><th>place</th><th>next place</th></tr>
+ * <tr><td>waiting: in no log</td><td>the local log, when this member leads; sent, when another
+ *     member leads; dropped at its deadline</td></tr>
+ * <tr><td>held: refused temporarily</td><td>waiting, at the next tick or change of leader</td></tr>
  * <tr><td>sent to the leader of a term ({@link ProposalForwarder})</td><td>applied, when its entry
- *     comes; held, when that leader refuses; waiting, when an entry of a later term is committed and
- *     its own has not come before; dropped with an unknown outcome at its deadline</td></tr>
- * <tr><td>in the own log (the core holds it)</td><td>applied; displaced, when another leader's entry
- *     replaces it; dropped with an unknown outcome at its deadline</td></tr>
+ *     comes; held, when that leader refuses; waiting, when an entry of a later term is committed
+ *     and the proposal's entry has not arrived; dropped with an unknown outcome at its
+ *     deadline</td></tr>
+ * <tr><td>in the local log (the core holds it)</td><td>applied; displaced, when another leader's
+ *     entry replaces it; dropped with an unknown outcome at its deadline</td></tr>
  * <tr><td>displaced</td><td>applied, when a leader brings it back; dropped as certainly lost, when
  *     another entry is committed at its index</td></tr>
  * </table>
@@ -81,7 +82,7 @@ public final class ProposalTracker {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Drops a proposal; {@code origin} is one, or a change that carries one. */
+  /** Drops a proposal. {@code origin} is the proposal, or a change that carries it. */
   public static void drop(Inbox inbox, Object origin, DropReason reason) {
     Proposal proposal =
         origin instanceof RaftRequests.Change change ? change.proposal() : (Proposal) origin;
@@ -179,7 +180,7 @@ public final class ProposalTracker {
     }
   }
 
-  /** Proposals that were refused temporarily may be tried again. */
+  /** Allows proposals that were refused temporarily to be tried again. */
   public void retry() {
     waiting.addAll(held);
     held.clear();
@@ -197,7 +198,10 @@ public final class ProposalTracker {
     proposalForwarder.send(waiting, role.leader(), role.term());
   }
 
-  /** All held proposals, as inputs of the core of a leader, whose last step is over. */
+  /**
+   * Returns the waiting proposals as inputs for the core. This member must be the leader, and the
+   * core must have finished its last step.
+   */
   public List<Input> unpark() {
     if (!unparked.isEmpty()) {
       unparked.clear(); // The map may hold as much memory as all waiting proposals.
@@ -246,7 +250,7 @@ public final class ProposalTracker {
         end(lost.origin, DropReason.TIMED_OUT);
       }
     }
-    // Entries handed to the state machine are answered when they are applied.
+    // Entries handed to the state machine get their response when they are applied.
     while (!deadlines.isEmpty() && deadlines.getFirst().lastIndex <= core.handedOut()) {
       deadlines.removeFirst();
     }

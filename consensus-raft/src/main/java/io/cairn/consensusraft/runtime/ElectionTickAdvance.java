@@ -30,7 +30,10 @@ final class ElectionTickAdvance {
 
   private final RaftCore core;
 
-  /** The ticks of silence after which {@link #TICKS_LEFT} of the shortest timeout remain. */
+  /**
+   * The number of ticks without a leader after which {@link #TICKS_LEFT} ticks of the shortest
+   * timeout remain.
+   */
   private final int silentTicks;
 
   private final PeerNetwork network;
@@ -74,7 +77,7 @@ final class ElectionTickAdvance {
     }
   }
 
-  /** Adds nothing if no more than the remaining ticks are left anyway. */
+  /** Adds {@code ticks} ticks to {@code inputs}; does nothing unless the number is positive. */
   private void skipTicks(int ticks, List<Input> inputs) {
     if (ticks <= 0) {
       return;

@@ -26,9 +26,9 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Accepts a request, which ends an older one.
+   * Accepts a request, which supersedes any older request.
    *
-   * @return whether the core has to begin with it
+   * @return whether the core has to begin the transfer
    */
   boolean begin(RaftRequests.Transfer asked, long now) {
     if (core.role().kind() != RoleKind.LEADER) {

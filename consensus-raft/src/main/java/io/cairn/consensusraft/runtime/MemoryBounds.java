@@ -2,10 +2,10 @@
 package io.cairn.consensusraft.runtime;
 
 /**
- * The bytes of entries that the core may hold, according to the heap.
+ * The limits on the bytes of entries that the core holds, derived from the heap size.
  *
  * <p>A leader holds all pending proposals, plus a copy of the entries in flight to each follower.
- * With a small heap, slow connections to two followers could fill it.
+ * With a small heap, slow connections to two followers could fill the heap.
  *
  * @param inflightBytes sent to one follower and not acknowledged
  * @param pendingBytes proposals that a leader has not handed out for applying

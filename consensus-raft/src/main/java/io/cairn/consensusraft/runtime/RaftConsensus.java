@@ -151,7 +151,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   /**
    * Whether the member whose data directory {@code disk} holds may have met other members, which
-   * then rely on the entries that its log has acknowledged. For a member that is not running.
+   * then rely on the entries that its log has acknowledged. The member must not be running.
    */
   public static boolean hasMetOthers(Disk disk) throws IOException {
     return new PeerIncarnationsFile(disk, DIRECTORY).mayKnowOthers();
@@ -262,7 +262,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
                 Math.min(opened.recovered().hardState().commit(), lastIndexOf(opened)))
             .encode();
     peerMessageReceiver.begin(records);
-    // On this thread, before the lane runs: all committed entries are applied when start returns.
+    // This runs on the calling thread, before the lane starts, so that all committed entries are
+    // applied when start returns.
     started.begin();
     loop = started;
     inbox.drained(Inbox.WakeUpPolicy.NONE);

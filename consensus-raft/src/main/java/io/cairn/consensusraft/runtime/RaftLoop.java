@@ -208,7 +208,7 @@ final class RaftLoop {
     if (isDue) {
       proposalBatcher.taken(core.lastIndex());
     } else if (proposalBatcher.isDue()) {
-      // One of the batches that this one was waiting for has been committed.
+      // One of the batches that the pending batch was waiting for has been committed.
       run(List.of(proposalBatcher.take()));
       proposalBatcher.taken(core.lastIndex());
     }
@@ -232,7 +232,7 @@ final class RaftLoop {
 
   /** Called when a heartbeat interval has passed. */
   void tick() {
-    // Events that could wait are processed at the latest now.
+    // Events that did not wake the lane are processed now at the latest.
     drain(true);
     if (stopped) {
       return;
@@ -390,7 +390,8 @@ final class RaftLoop {
     if (begunAnewAt != 0) {
       own.overtakenBy(begunAnewAt);
     }
-    // Before sending any message after which another member could answer clients: see tryReadIndex.
+    // This must precede any message that would let another member respond to clients. See
+    // tryReadIndex.
     notifyStateMachine(statusPublisher.update(effects.role()));
     proposalBatcher.stepped(effects.role(), syncs.overlaps());
     slowDisk.stepped(effects.role(), core.durableIndex(), time);
@@ -485,7 +486,7 @@ final class RaftLoop {
     closing = true;
     peerMessageHandler.close();
     if (!logPipeline.isIdle()) {
-      return; // Outcomes of pending work bring the lane back here.
+      return; // The outcomes of pending work will wake the lane, which then checks again.
     }
     proposalBatcher.stop(inbox);
     own.stop();

@@ -21,10 +21,16 @@ final class SlowDiskWatch {
   /** Ticks are counted instead of time, so that a pause of the process does not count. */
   static final int SLOW_TICKS = 50;
 
-  /** The minimum distance of two transfers. A transfer that fails blocks writes for a while. */
+  /**
+   * The minimum number of ticks between two transfers. A transfer that fails blocks writes for a
+   * while.
+   */
   private static final int REST_TICKS = 600;
 
-  /** A committed entry that is not durable here, or 0; and when it was committed. */
+  /**
+   * The index of a committed entry that is not durable here, or 0; and the time when that entry was
+   * committed.
+   */
   private long awaited;
 
   private long awaitedSince;

@@ -21,10 +21,13 @@ final class StatusPublisher {
   /** The index to apply before the first read of this term, or NO_INDEX while not known. */
   private long readableFrom = Consensus.NO_INDEX;
 
-  /** The last commit index while there were other members, which may have answered up to there. */
+  /**
+   * The last commit index while there were other members. They may have responded to clients for
+   * entries up to this index.
+   */
   private long answeredByOthers;
 
-  /** The configuration in the status, in both forms. */
+  /** The published configuration, in the forms of the core and of the SPI. */
   private Configuration published;
 
   private io.cairn.spi.consensus.Configuration publishedConfiguration;
@@ -113,7 +116,7 @@ final class StatusPublisher {
     return now.equals(before) ? null : now;
   }
 
-  /** Ends reads without a read-index round. */
+  /** Stops serving reads that skip the read-index round. */
   void close() {
     readable = Consensus.NO_INDEX;
   }
@@ -131,9 +134,9 @@ final class StatusPublisher {
     if (!role.ready() || !core.configuration().isSoleVoter(core.self())) {
       readable = Consensus.NO_INDEX;
     } else if (core.applied() >= readableFrom) {
-      // In a single member, each response was given after this state machine had published the
-      // result, so its published state is new enough. Another member, however, a learner or one
-      // that has just been removed, may have answered for an entry that is committed but not
+      // In a single-member cluster, each response was sent after this state machine had published
+      // the result, so its published state is new enough. Another member, however, a learner or one
+      // that has just been removed, may have responded for an entry that is committed but not
       // applied here yet.
       readable = alone && core.applied() >= answeredByOthers ? core.applied() : role.commit();
     }

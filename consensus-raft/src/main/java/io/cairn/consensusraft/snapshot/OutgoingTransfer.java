@@ -37,7 +37,7 @@ final class OutgoingTransfer {
   /** Whether the next part is being produced. */
   boolean pumping;
 
-  /** When the receiver last acknowledged a part, or was last sent a frame again. */
+  /** When the receiver last acknowledged a part, or when a frame was last resent. */
   long lastNewsNanos;
 
   long lastSentNanos;

@@ -5,7 +5,7 @@ import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Receives the outcome of transfers. Called on the exchange's lane; must not block. */
+/** Receives the outcome of transfers. Called on the transfer lane; must not block. */
 @ThreadSafe
 public interface SnapshotOutcomes {
   /**

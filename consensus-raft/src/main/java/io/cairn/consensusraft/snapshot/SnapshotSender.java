@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The outgoing snapshots: at most {@link #SENDING_MAX}, each with at most {@link #UNANSWERED_MAX}
- * parts in flight, together at the rate of {@link TransferThrottle}. A snapshot whose state would
- * grow faster than that is sent at full speed.
+ * parts in flight, together at the rate of {@link TransferThrottle}. If the state grows about as
+ * fast as it is sent, the snapshot is sent at full speed.
  *
  * <p>A transfer begins with the receiver's request for a position; then each acknowledgement makes
  * room for further parts. Unacknowledged parts are sent again, and a receiver that has vanished is
@@ -43,8 +43,8 @@ final class SnapshotSender {
 
   /**
    * How long a connected receiver may work on a part. Meanwhile the source may hold a view of the
-   * engine, which can free no space until that is closed: a receiver whose disk hangs must not fill
-   * the disk of the leader.
+   * engine, and the engine cannot free space until the view is closed. A receiver whose disk hangs
+   * must not fill the disk of the leader.
    */
   private static final long PART_NANOS_MAX = 600 * SECOND;
 
@@ -145,7 +145,7 @@ final class SnapshotSender {
     }
   }
 
-  /** Produces the next part, and lets other tasks of the lane run before the one after it. */
+  /** Produces one part, and lets other tasks of the lane run before the next part. */
   private void pump(OutgoingTransfer outgoingTransfer) {
     if (outgoingTransfer.pumping
         || outgoingTransfer.ended
@@ -194,7 +194,7 @@ final class SnapshotSender {
     }
     long now = time.nanos();
     if (!source.fallsBehind()) {
-      // A transfer that may not pause must not lengthen the pauses of another.
+      // An unthrottled transfer must not lengthen the pauses of another transfer.
       transferThrottle.sent(frame.length(), begun, now);
     }
     outgoingTransfer.sent(frame, now);
@@ -244,9 +244,7 @@ final class SnapshotSender {
     }
   }
 
-  /**
-   * The leader tries again as soon as it is notified of a failure, so the notification is delayed.
-   */
+  /** Reports a failure after a delay, because the leader retries as soon as it is notified. */
   private void failLater(long member) {
     scheduler.after(PAUSE_NANOS, lane.get(), () -> outcomes.sent(member, 0));
   }
@@ -291,8 +289,8 @@ final class SnapshotSender {
   }
 
   /**
-   * Whether a silent receiver may be checking and installing the complete snapshot, which has no
-   * timeout, or working on a part.
+   * Whether a silent receiver may still be working. It may be processing a part, or checking and
+   * installing the complete snapshot, for which there is no timeout.
    */
   private static boolean mayBeWorking(OutgoingTransfer outgoingTransfer, long silentNanos) {
     return outgoingTransfer.ended

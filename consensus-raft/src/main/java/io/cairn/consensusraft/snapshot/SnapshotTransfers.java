@@ -66,7 +66,7 @@ public final class SnapshotTransfers {
       EventLog events,
       TransferMetrics metrics) {}
 
-  /** An exchange without transfers. */
+  /** Creates an instance with no transfers in progress. */
   public SnapshotTransfers(
       Member self, StateMachine machine, SnapshotOutcomes outcomes, Surroundings surroundings) {
     this.self = self;
@@ -108,7 +108,7 @@ public final class SnapshotTransfers {
   /**
    * Called when a received snapshot is not needed.
    *
-   * @param reached whether this member has reached its position by itself
+   * @param reached whether this member has reached the snapshot's position by itself
    */
   public void ignored(ReceivedSnapshot receivedSnapshot, boolean reached) {
     lane.execute(() -> {

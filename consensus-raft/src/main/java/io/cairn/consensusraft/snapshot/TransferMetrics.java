@@ -20,12 +20,12 @@ public final class TransferMetrics implements MetricSource {
     return outgoing;
   }
 
-  /** The snapshots that it receives. */
+  /** The snapshots that this member receives. */
   Direction incoming() {
     return incoming;
   }
 
-  /** Snapshots in one direction, by the other member. */
+  /** The metrics of snapshots in one direction, by peer. */
   static final class Direction {
     private final String verb;
     private final String label;

@@ -5,10 +5,10 @@
  *
  * <p>A transfer: the leader announces itself; the receiver reports how far an earlier transfer got;
  * the leader sends parts, a few of them unacknowledged at a time, and finally the index and term of
- * the state; the receiver checks the whole, hands it to the raft lane, and responds when it is
- * installed. Lost parts are sent again, and a vanished peer is abandoned. Either side can begin
- * again, with any leader, and resumes from the receiver's position. docs/cluster-protocol.md has
- * the messages.
+ * the state; the receiver checks the whole snapshot, hands it to the raft lane, and responds when
+ * it is installed. Lost parts are sent again, and a vanished peer is abandoned. Either side can
+ * begin again, with any leader, and resumes from the receiver's position. docs/cluster-protocol.md
+ * has the messages.
  *
  * <p>The package never looks into a part and knows nothing of logs and terms, except that a leader
  * of a later term replaces an earlier one. Start reading at {@link

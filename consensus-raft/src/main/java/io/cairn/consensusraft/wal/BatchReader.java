@@ -55,7 +55,7 @@ final class BatchReader {
     return content.getLong(at + WalFormat.BATCH_COMMIT);
   }
 
-  /** The durable position at the time when the batch at {@code at} was written. */
+  /** The log position that was durable when the batch at {@code at} was written. */
   Position durable(int at) {
     return new Position(
         content.getLong(at + WalFormat.BATCH_DURABLE_SEQUENCE),

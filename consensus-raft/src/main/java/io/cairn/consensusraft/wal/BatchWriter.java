@@ -76,7 +76,7 @@ final class BatchWriter {
    * Completes the batch and makes the buffer ready to be written at {@code offset}.
    *
    * @param batchOffset the file offset of the batch itself, after a segment header
-   * @return the last checksum, the chain of the next batch
+   * @return the last checksum, which becomes the chain field of the next batch
    */
   int finish(long salt, long batchOffset, Position durable, long commit, int chain) {
     int end = buffer.position();

@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments found when a log is opened, with their files open: those in use, a sequence without
- * gaps; those after them, which are prepared; and those before a gap, which are left over.
+ * The segments found when a log is opened, with their files open. The segments in use form a
+ * sequence without gaps. Segments after them are prepared segments, and segments before a gap are
+ * left over.
  */
 final class FoundSegments implements AutoCloseable {
   private final Disk disk;
@@ -89,8 +90,8 @@ final class FoundSegments implements AutoCloseable {
   }
 
   /**
-   * Finds missing segments. Segments before a missing one are left over: they were recycled
-   * together with it, and a crash left only part of that durable. The remaining records decide
+   * Finds missing segments. Segments before a missing segment are left over: they were being
+   * recycled together with it when a crash interrupted the recycling. The remaining records decide
    * whether the missing segments had been compacted away.
    *
    * <p>Segments are prepared in order, each durable before the next, and the log never recycles the
@@ -150,7 +151,7 @@ final class FoundSegments implements AutoCloseable {
     return segment;
   }
 
-  /** A segment that is missing between others; null if none is. */
+  /** The path of a segment that is missing between other segments; null if none is missing. */
   @Nullable String missing() {
     return missing;
   }

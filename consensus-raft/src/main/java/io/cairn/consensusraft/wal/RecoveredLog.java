@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param fresh whether the log has never been written to
  * @param hardState term, vote and the highest commit index that was recorded
  * @param cutIndex the last index that was compacted away
- * @param cutTerm the term there
+ * @param cutTerm the term of the entry at {@code cutIndex}
  * @param lastIndex the last index in the log, {@code cutIndex} if there is none
  * @param configuration the newest recorded membership, of which only the incarnations are used,
  *     since the state machine has newer members; null if none was recorded
- * @param entries the entries after the requested index; the content of the last ones may be only
- *     stored
+ * @param entries the entries after the requested index; the last ones may lack their content, which
+ *     stays on disk
  * @param bindings all entries of kind BINDING, at any index
  * @param tornBytes the length of an unfinished write that was removed
  */

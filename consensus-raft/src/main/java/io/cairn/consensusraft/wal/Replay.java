@@ -84,10 +84,10 @@ final class Replay {
         runs.clear();
         entries.clear();
         contentBytes = 0;
-        // The configuration has those that were committed; the others never were.
+        // The snapshot's configuration has the committed bindings. The others were never committed.
         bindings.clear();
       }
-      case WalFormat.SEAL -> {} // The durable position was taken from its batch.
+      case WalFormat.SEAL -> {} // The batch header has supplied the durable position.
       default -> throw new IllegalStateException("unknown kind of frame " + kind);
     }
   }

@@ -13,8 +13,8 @@ import java.util.List;
  * segment. Reading an entry scans from the beginning of its run.
  */
 final class RunIndex {
-  // A compromise: one run per batch would be too many under a single busy client, and one per
-  // segment would make reading back slow.
+  // This size is a compromise. One run per batch would create too many runs under a single busy
+  // client, and one run per segment would make reading back slow.
   private static final int RUN_BYTES = 128 << 10;
 
   /** Entries first..last, beginning in the batch at {@code position}. */
@@ -33,7 +33,10 @@ final class RunIndex {
 
   private final Deque<Run> runs = new ArrayDeque<>();
 
-  /** Adds an entry in the batch at {@code batch}; it replaces those from its index on. */
+  /**
+   * Adds an entry in the batch at {@code batch}. The entry replaces all entries at or after its
+   * index.
+   */
   void add(Position batch, long index) {
     Run last = runs.peekLast();
     if (last != null && index <= last.last) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The header of a segment in use, written twice.
  *
- * @param previousEnd where the log ended in the segment before when this one was taken into use
- * @param chain the last checksum there
+ * @param previousEnd where the log ended in the previous segment when this segment was started
+ * @param chain the last checksum of the previous segment
  * @param previousIndex the last index of the log at that time; 0 if it was not recorded
  * @param isContinued whether the log has moved on to the next segment, whose file must then exist
  */

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps prepared segments, so that the log does not wait for a file to be created: a sync after
- * overwriting allocated blocks takes two thirds of the time of one after extending a file, and
- * creating a file costs as much as a hundred syncs.
+ * Keeps prepared segments, so that the log does not wait for a file to be created. A sync takes a
+ * third less time after overwriting allocated blocks than after extending a file, and creating a
+ * file costs as much as a hundred syncs.
  *
  * <p>Segments are created on the background lane, from recycled files or from scratch. If none is
  * ready, the caller's lane creates one; such stalls are counted.
@@ -77,7 +77,7 @@ final class SegmentPreparer {
     return name.equals(PREPARING) || name.startsWith(SPARE_PREFIX);
   }
 
-  /** Takes over unused segments, in order, and files to be recycled, from recovery. */
+  /** Takes over the unused segments, in order, and the recyclable files that recovery has found. */
   void adopt(long next, List<Segment> unused) throws IOException {
     synchronized (making) {
       nextSequence = next;
@@ -186,11 +186,12 @@ final class SegmentPreparer {
         disk.rename(segment.path(), spare);
         renamed.add(spare);
       }
-      // One by one, so that a crash leaves no gap between the recycled segments and those in use.
+      // Segments are recycled one at a time, so that a crash leaves no gap between the recycled
+      // segments and those in use.
       disk.syncDirectory(options.directory());
     }
-    // Only after the sync: until the new names are durable, a crash may restore the old ones, whose
-    // headers would then be missing, because overwriting a spare destroys them.
+    // This must follow the sync. Until the new names are durable, a crash may restore the old
+    // names. Those segments would then lack their headers, because reusing a spare overwrites them.
     spares.addAll(renamed);
   }
 
@@ -209,7 +210,7 @@ final class SegmentPreparer {
     disk.syncDirectory(options.directory());
     DiskFile file = disk.open(path);
     // This comes last, so that after a failure the next attempt replaces this file. An unused file
-    // between segments in use would be mistaken for a damaged one at the next start.
+    // between segments in use would be mistaken for a damaged segment at the next start.
     nextSequence = sequence + 1;
     return new Segment(sequence, path, file, WalFormat.salt(identity, sequence));
   }

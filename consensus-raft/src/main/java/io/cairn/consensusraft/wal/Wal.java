@@ -198,7 +198,7 @@ public final class Wal implements AutoCloseable {
     SnapshotPoint snapshot = persist.snapshot();
     HardState state = persist.hardState();
     boolean stateChanged = state.term() != hardState.term() || state.vote() != hardState.vote();
-    // Without anything else to write, the purpose is to record the commit index.
+    // A persist with nothing else to write serves only to record the commit index.
     boolean recordsCommit = snapshot == null && persist.entries().isEmpty();
     InvariantViolation.check(
         persist.truncateFrom() == 0 || !persist.entries().isEmpty(),
@@ -208,9 +208,9 @@ public final class Wal implements AutoCloseable {
       addState();
     }
     if (snapshot != null || replaces(persist.entries())) {
-      // The open batch keeps the former commit index. The new one may cover what is written next,
-      // and a crash may leave this batch as the last one: the entries that are still in the log
-      // then would be treated as committed and applied, although they were never committed.
+      // The open batch keeps the old commit index, because the new index may cover entries that are
+      // written next. If a crash left this batch as the last one, the entries that are about to be
+      // replaced would be applied, although they were never committed.
       write();
     }
     commit = state.commit();
@@ -256,7 +256,7 @@ public final class Wal implements AutoCloseable {
   /**
    * Writes the buffer, and returns a sync for another thread to run. The log must not be empty.
    *
-   * @param slot a number below {@link #SYNCS_MAX} that no sync in flight has
+   * @param slot a number below {@link #SYNCS_MAX} that no sync in flight uses
    */
   public PendingSync beginSync(int slot) throws IOException {
     fillPage();
@@ -267,7 +267,7 @@ public final class Wal implements AutoCloseable {
     return new PendingSync(handles.of(current(), slot), new Position(current().sequence(), offset));
   }
 
-  /** Notes that a sync has completed, so that later batches can record that. */
+  /** Notes that a sync has completed, so that later batches can record the new durable position. */
   public void synced(PendingSync completed) {
     if (completed.end().compareTo(durable) > 0) {
       durable = completed.end();
@@ -275,8 +275,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Pads the open batch to the end of a page. The system writes a page only after its former write
-   * has completed, so syncs of batches that share a page would not overlap.
+   * Pads the open batch to the end of a page. The system writes a page only after the previous
+   * write of that page has completed, so syncs of batches that share a page would not overlap.
    */
   private void fillPage() {
     long end = offset + writer.size();
@@ -292,7 +292,7 @@ public final class Wal implements AutoCloseable {
   /**
    * Records that the whole log is durable, unless the last record says so already.
    *
-   * @param commitIndex the current one
+   * @param commitIndex the current commit index
    */
   public void seal(long commitIndex) throws IOException {
     if (sealed || segments.isEmpty()) {
@@ -306,14 +306,15 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Compacts the log: removes whole segments in which every entry is at or below {@code index}.
-   * Durable, and the segments recycled, after the next {@link #sync}.
+   * Compacts the log: removes whole segments in which every entry is at or below {@code index}. The
+   * next {@link #sync} makes the compaction durable and recycles the segments.
    *
    * @param membership the configuration in force, to be recorded
    * @return the last index that is no longer in the log
    */
   public long cut(long index, Configuration membership) throws IOException {
-    // If a snapshot has replaced the log since the caller decided, its membership is the newer one.
+    // If a snapshot has replaced the log since the caller decided to compact, the snapshot's
+    // membership is newer and must be kept.
     if (segments.isEmpty() || index < cutIndex) {
       return cutIndex;
     }
@@ -395,7 +396,10 @@ public final class Wal implements AutoCloseable {
     return !entries.isEmpty() && entries.getFirst().index() <= runs.last(0);
   }
 
-  /** Begins a batch, so that entries after the snapshot share none with those before it. */
+  /**
+   * Records a snapshot. The caller has written the open batch, so that entries before and after the
+   * snapshot never share a batch.
+   */
   private void takeSnapshot(SnapshotPoint snapshot) throws IOException {
     cutIndex = snapshot.index();
     cutTerm = snapshot.term();
@@ -426,7 +430,7 @@ public final class Wal implements AutoCloseable {
       throws IOException {
     int size = WalFormat.frameBytes(payload.length());
     boolean entry = WalFormat.isEntry(kind);
-    // An entry and its replacement never share a batch, so that readers find the right one.
+    // An entry and its replacement never share a batch, so that readers find the right entry.
     boolean replaces = entry && index <= runs.last(index - 1);
     if (batchOpen
         && (replaces

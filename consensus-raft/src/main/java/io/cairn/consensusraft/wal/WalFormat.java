@@ -44,7 +44,7 @@ final class WalFormat {
   static final int BASE = 17;
   static final int SNAPSHOT = 18;
 
-  /** A frame without content. It makes a seal, or pads a batch with its payload. */
+  /** A frame without content. It forms a seal, or pads a batch with its payload. */
   static final int SEAL = 19;
 
   static final String SUFFIX = ".wal";

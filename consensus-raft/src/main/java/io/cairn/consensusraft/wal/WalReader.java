@@ -29,7 +29,8 @@ final class WalReader {
   }
 
   /**
-   * The entries of {@code runs} from {@code from} on, at least one, until the bytes are exceeded.
+   * Reads the entries of {@code runs} from {@code from} on, until the byte limit is exceeded. It
+   * returns at least one entry.
    */
   List<Entry> read(List<RunIndex.Run> runs, long from, long bytesMax) throws IOException {
     EntryCollector collector = new EntryCollector(from, bytesMax);
@@ -58,7 +59,10 @@ final class WalReader {
     }
   }
 
-  /** Reads the valid batches of one piece; returns where the first other one begins. */
+  /**
+   * Reads the valid batches of one piece, and returns the offset of the first batch that it has not
+   * read.
+   */
   private static long readBatches(Segment segment, long at, EntryCollector collector)
       throws IOException {
     int length = (int) Math.min(Scale.bytes(PIECE_BYTES), segment.file().size() - at);

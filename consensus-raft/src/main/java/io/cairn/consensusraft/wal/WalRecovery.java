@@ -13,10 +13,10 @@ import java.util.Map;
  * Reads a log from its files, and decides for every invalid record whether it had been
  * acknowledged.
  *
- * <p>The segments in use form a sequence without gaps, in which each says where the one before
- * ended. Prepared but unused segments follow them. Every later batch is searched for evidence that
- * a record had been durable, in unused segments as well: a segment whose headers were lost must not
- * be mistaken for an unused one.
+ * <p>The segments in use form a sequence without gaps, in which each segment records where the
+ * previous segment ended. Prepared but unused segments follow them. Every later batch is searched
+ * for evidence that a record had been durable, in unused segments as well: a segment whose headers
+ * were lost must not be mistaken for an unused one.
  */
 final class WalRecovery implements AutoCloseable {
   private final WalOptions options;
@@ -78,7 +78,7 @@ final class WalRecovery implements AutoCloseable {
     return replay.runs();
   }
 
-  /** Where the log continues, and the chain there. */
+  /** The position at which the log continues. */
   Position end() {
     return end;
   }
@@ -163,9 +163,9 @@ final class WalRecovery implements AutoCloseable {
     while (dirtyEnd > at && content.getLong(dirtyEnd - 8) == 0) {
       dirtyEnd -= 8;
     }
-    // Recycled segments have old batches there, which are not a torn write. But the bytes after the
-    // last valid batch must not be mistaken for its successor, so everything up to the last batch
-    // of this segment's present use is overwritten.
+    // A recycled segment has old batches after the end of the log, which are not a torn write. But
+    // the bytes after the last valid batch must not be mistaken for its successor, so everything up
+    // to the last batch of this segment's present use is overwritten.
     if (lastSign > at) {
       tornBytes += lastSign - at;
       overwrite(segment, at, Math.min(dirtyEnd, lastSign));

@@ -33,11 +33,11 @@
  * <h2>Invalid records</h2>
  *
  * <p>A batch records which position of the log was durable when it was written. A <em>seal</em>, a
- * batch written when the log has been idle for a moment and at shutdown, records it for everything.
- * When opening finds an invalid record, there are two cases. If a valid batch shows that the record
- * had been durable, the log is damaged: it refuses to open, naming file and offset. Otherwise the
- * record belongs to the writes that were in flight, which were never acknowledged. It is removed
- * with everything after it.
+ * batch written when the log has been idle for a moment and at shutdown, records that the whole log
+ * is durable. When opening finds an invalid record, there are two cases. If a valid batch shows
+ * that the record had been durable, the log is damaged: it refuses to open, naming file and offset.
+ * Otherwise the record belongs to the writes that were in flight, which were never acknowledged. It
+ * is removed with everything after it.
  *
  * <p>Start reading at {@link io.cairn.consensusraft.wal.Wal}, then {@code WalRecovery}.
  */

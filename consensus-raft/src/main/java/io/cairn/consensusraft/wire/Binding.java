@@ -25,8 +25,7 @@ public record Binding(long member, long incarnation) {
   }
 
   /**
-   * The members after applying this binding: the first binding of a member counts, later ones do
-   * not.
+   * Returns the configuration after this binding. Only the first binding of a member takes effect.
    */
   public Configuration apply(Configuration before) {
     Configuration.Member present = before.find(member);

@@ -15,7 +15,7 @@ public sealed interface PeerMessage {
    *
    * @param term the only term in which they may enter the log
    * @param boot the restart count of the sender, within which its proposals are numbered
-   * @param firstSequence the number of the first; the others follow without gaps
+   * @param firstSequence the number of the first proposal; the others follow without gaps
    */
   record Forward(long term, long boot, long firstSequence, List<Item> items)
       implements PeerMessage {}

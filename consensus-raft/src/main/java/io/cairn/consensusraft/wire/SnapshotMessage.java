@@ -16,8 +16,7 @@ public sealed interface SnapshotMessage {
   record Begin(long transfer, long term) implements SnapshotMessage {}
 
   /**
-   * The receiver is ready, and can resume from the position {@code resumeFrom} of earlier
-   * transfers.
+   * The receiver is ready, and can resume at {@code resumeFrom}, where an earlier transfer stopped.
    */
   record Ready(long transfer, Bytes resumeFrom) implements SnapshotMessage {}
 

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 @ThreadSafe
 public interface ObjectStore extends AutoCloseable {
-  /** The size of the largest object. Most objects have less than 16 MiB. */
+  /** The size of the largest object. Most objects are smaller than 16 MiB. */
   int OBJECT_BYTES_MAX = 1 << 30;
 
   /** Stores an object durably (B1, B2). */

@@ -31,7 +31,9 @@ public interface AccessControl {
   /** Applies one command, and adds the mutations that must be stored to {@code batch} (A1, A2). */
   AuthResult apply(long index, AuthRequest command, List<Mutation> batch);
 
-  /** The heap memory of the applied users and roles. The member keeps that much free for them. */
+  /**
+   * The heap memory of the applied users and roles. The member reserves this much memory for them.
+   */
   default long heapBytes() {
     return 0;
   }

@@ -60,7 +60,7 @@ public interface LoginAuthenticator extends Authenticator {
 
   /**
    * The log index of the command that issued the caller's token; 0 if none did. The store calls
-   * {@link #identify} when that index has been applied here, or cannot exist.
+   * {@link #identify} once that index has been applied here, or is known not to exist.
    */
   long issuedAt(Caller caller);
 }

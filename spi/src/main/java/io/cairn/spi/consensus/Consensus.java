@@ -73,16 +73,18 @@ public interface Consensus {
   long acknowledgedIndex(long member);
 
   /**
-   * Whether commits need a majority of the voters. An engine whose members share one log outside of
-   * them returns false: any one member can serve, and a member's data directory is only a cache.
+   * Whether commits need a majority of the voters. An engine whose members share one log that is
+   * kept elsewhere returns false: any one member can serve, and a member's data directory is only a
+   * cache.
    */
   default boolean needsMajority() {
     return true;
   }
 
   /**
-   * How long a member has not used the shared log while this member could; 0 if that is unknown. It
-   * is called only if the engine {@linkplain #needsMajority needs no majority}.
+   * How long {@code member} has been silent, counting only the time in which this member could
+   * reach the shared log; 0 if that is unknown. It is called only if the engine {@linkplain
+   * #needsMajority needs no majority}.
    */
   default long silentNanos(long member) {
     return 0;

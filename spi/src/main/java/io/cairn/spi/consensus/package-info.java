@@ -25,7 +25,7 @@
  *       everything that was acknowledged to any client of any member before {@code readIndex} was
  *       called.
  *   <li>C8 A configuration entry takes effect when it is applied, if the state machine accepts it.
- *       If commits need a majority, at most one unapplied one is in the log.
+ *       If commits need a majority, at most one unapplied configuration entry is in the log.
  *   <li>C9 {@code apply}, {@code applyChange} and {@code leadership} are called on one lane, the
  *       apply lane, one at a time.
  *   <li>C10 The log is truncated only at or below {@link

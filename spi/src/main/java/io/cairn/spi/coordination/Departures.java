@@ -46,8 +46,8 @@ final class Departures {
   private final Map<Bytes, Departure> inFlight = new LinkedHashMap<>();
 
   /**
-   * This count exceeds the size of the map if several calls with the same lease have stopped
-   * waiting together.
+   * The number of deletions in flight. It exceeds the size of the map if several calls with the
+   * same lease have stopped waiting together.
    */
   private int inFlightCount;
 
@@ -60,7 +60,7 @@ final class Departures {
    */
   void add(Caller caller, KeyValue contender) {
     String token = caller.token();
-    // Caller.LOCAL has an endless call, and a copy of it would lose its permissions.
+    // Caller.LOCAL is not copied: its call never ends, and a copy would lose its permissions.
     Caller detached =
         caller.call().equals(Caller.Call.ENDLESS)
             ? caller
@@ -113,7 +113,7 @@ final class Departures {
     }
   }
 
-  /** A key whose deletion fails is deleted when its lease expires. */
+  /** Sends a deletion. If the deletion fails, the key is deleted when its lease expires. */
   private CompletableFuture<?> send(Departure departure) {
     var _ =
         txn.apply(departure.caller, departure.deletion).whenComplete((_, _) -> finish(departure));

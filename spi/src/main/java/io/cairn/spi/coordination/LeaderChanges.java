@@ -68,7 +68,7 @@ public final class LeaderChanges implements AutoCloseable {
             caller.call().executor());
   }
 
-  /** The first contender that appears is the leader. */
+  /** Waits for the first contender to appear, which becomes the leader. */
   private CompletionStage<Leader> first(KeyChanges all) {
     watch(all);
     return all.next()

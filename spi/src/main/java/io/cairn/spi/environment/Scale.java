@@ -4,8 +4,8 @@ package io.cairn.spi.environment;
 import java.util.function.Supplier;
 
 /**
- * Reduces sizes and periods that are constants, so that a simulation with little data and time
- * reaches them (X8).
+ * Scales down constant sizes and periods, so that a short simulation with little data reaches these
+ * limits (X8).
  *
  * <p>Code that works in batches passes its constant through {@link #count}, {@link #bytes} or
  * {@link #nanos}. In production these methods return their argument. Scaling never reverses the
@@ -22,8 +22,8 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
 
   private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
 
-  // Spares production the thread-local look-up. Only a thread that has set this flag needs to see
-  // it.
+  // This flag lets production skip the thread-local look-up. Only a thread that has set the flag
+  // needs to see it.
   private static boolean isUsed;
 
   /** Checks the ranges. */

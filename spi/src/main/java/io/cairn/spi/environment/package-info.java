@@ -4,7 +4,7 @@
  * Access to other members is in {@code io.cairn.spi.network}.
  *
  * <p>Nothing in the kernel or in the consensus module reaches a clock, a thread, a file or a random
- * source by any other way, so that whole clusters can run in one deterministic thread under a
+ * source in any other way, so that whole clusters can run in one deterministic thread under a
  * simulated environment.
  *
  * <h2>Rules</h2>

@@ -60,7 +60,7 @@ final class AgedBytes {
     return total - current.bytes - previous.bytes + current.weight(tick) + previous.weight(tick);
   }
 
-  /** Returns by how many periods {@code tick} precedes the current one. */
+  /** Returns the number of periods by which {@code tick} precedes the current period. */
   private long advanceTo(long tick) {
     long own = Math.floorDiv(tick, FULL_WEIGHT_TICKS);
     if (own > period) {

@@ -120,9 +120,9 @@ public final class ClientMemory implements MetricSource {
   }
 
   /**
-   * Sets the listener that receives the bytes in use, rounded down, whenever they have changed by a
-   * sixteenth of the capacity. It runs on any thread and must not block. A cache can use it to make
-   * room.
+   * Sets the listener that receives the bytes in use, rounded down, whenever that number has
+   * changed by a sixteenth of the capacity. It runs on any thread and must not block. A cache can
+   * use it to make room.
    */
   public void onChange(LongConsumer usedBytes) {
     listener = usedBytes;

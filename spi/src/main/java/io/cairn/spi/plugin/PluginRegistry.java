@@ -37,7 +37,10 @@ public final class PluginRegistry {
     return List.copyOf(running);
   }
 
-  /** Runs all checks, and returns their problems by name. A check that throws has a warning. */
+  /**
+   * Runs all checks, and returns their problems by name. A check that throws is reported as a
+   * warning.
+   */
   public Map<String, List<HealthCheck.Problem>> health() {
     Map<String, List<HealthCheck.Problem>> all = new TreeMap<>();
     for (Map.Entry<String, HealthCheck> check : checks) {

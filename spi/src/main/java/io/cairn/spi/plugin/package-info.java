@@ -7,8 +7,8 @@
  * <ul>
  *   <li>P1 A descriptor is a constant: it is the same for every instance and every call.
  *   <li>P2 {@link PluginDescriptor#SPI_VERSION} is a compile-time constant, so a plugin that writes
- *       it into its descriptor carries the number that its compiler saw. The server refuses another
- *       number, naming both.
+ *       it into its descriptor carries the version that it was compiled against. The server refuses
+ *       any other version, with a message that names both versions.
  *   <li>P3 A plugin offers only the capabilities that it lists; using another one is refused as the
  *       contract of its interface says.
  *   <li>P4 A name is lower-case letters, digits and hyphens, as in the configuration.

@@ -33,10 +33,10 @@
  *   <li>S10 Space freed by deletions is reused without blocking reads or commits; {@link
  *       io.cairn.spi.storage.StorageEngine#reclaim} may return it to the file system while the
  *       engine serves.
- *   <li>S11 Close waits for a running commit or barrier; all later calls are refused, and so may be
- *       a running {@link io.cairn.spi.storage.StorageEngine#reclaim}. Callers close their views and
- *       cursors first. Closing twice is harmless. Closing without a barrier may lose what S4
- *       allows.
+ *   <li>S11 Close waits for a running commit or barrier; all later calls are refused. The engine
+ *       may also refuse to complete a running {@link io.cairn.spi.storage.StorageEngine#reclaim}.
+ *       Callers close their views and cursors first. Closing twice is harmless. Closing without a
+ *       barrier may lose the commits that S4 allows a crash to lose.
  *   <li>S12 A table that is new to the engine opens empty; a stored table that is missing in the
  *       options is an error ({@link io.cairn.spi.storage.StorageException.Damaged}).
  *   <li>S13 An engine without the capability {@link io.cairn.spi.storage.StorageBackend#DURABLE}

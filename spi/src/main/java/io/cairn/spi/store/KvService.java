@@ -27,8 +27,8 @@ public interface KvService {
   CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request);
 
   /**
-   * Measures a range in this member's state, like a serializable read and with the permission of
-   * one. The work is bounded, however many keys the range has. The default implementation refuses
+   * Measures a range in this member's state, like a serializable read and with the same permission
+   * check. The work is bounded, however many keys the range has. The default implementation refuses
    * with {@link Reason.NotBuiltIn}.
    */
   default CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {

@@ -55,7 +55,7 @@ public interface LeaseService {
 
   /**
    * Opens a stream of renewals. A caller that requires a leader is refused if there is none. Later
-   * renewals wait for a leader; the stream ends only after a long time without one.
+   * renewals wait for a leader. The stream is closed only after a long time without a leader.
    *
    * @param end called, on any thread, at least once, with the reason when the stream must end
    * @throws StoreException if the caller requires a leader and there is none, or the member is a

@@ -34,7 +34,7 @@ public sealed interface WatchMessage {
    *
    * @param compactRevision the compact revision if a compaction removed revisions that it still
    *     needed, else 0
-   * @param reason the reason if it was neither compacted nor cancelled by the client
+   * @param reason the reason, unless a compaction or the client cancelled the watcher
    */
   record Canceled(
       ResponseHeader header, long watchId, long compactRevision, @Nullable Reason reason)

@@ -34,8 +34,8 @@ public final class DirectoryLock implements AutoCloseable {
   private static final String NAME = "LOCK";
 
   /**
-   * Checked before the file is locked: when a process closes a file, it loses all the locks that it
-   * has on it.
+   * The directories that are locked in this process. The set is checked before the file is locked,
+   * because closing a file releases all locks that the process has on that file.
    */
   private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 

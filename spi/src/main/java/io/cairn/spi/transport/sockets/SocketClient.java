@@ -79,7 +79,7 @@ public final class SocketClient {
     return new Caller(token, null, false, false, new Call(address, account));
   }
 
-  /** Makes later requests with a token that the store has issued. */
+  /** Sets the token for later requests. The token must have been issued by the store. */
   public void logIn(String issued) {
     token = issued;
   }

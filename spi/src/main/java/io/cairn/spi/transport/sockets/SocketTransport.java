@@ -33,7 +33,10 @@ import java.util.concurrent.TimeUnit;
  */
 @ThreadSafe
 public final class SocketTransport implements Transport {
-  /** Further connections are closed at once, so that other transports keep file descriptors. */
+  /**
+   * The maximum number of connections. Further connections are closed at once, so that file
+   * descriptors remain for other transports.
+   */
   static final int CONNECTIONS_MAX = 1024;
 
   private static final long ACCEPT_PAUSE_MILLIS = 100;
@@ -195,7 +198,10 @@ public final class SocketTransport implements Transport {
     }
   }
 
-  /** Clients disconnect and send malformed requests at will, so operators need not know. */
+  /**
+   * Logs a closed connection at debug level, because disconnects and malformed requests are
+   * routine.
+   */
   private void logClosed(IOException cause) {
     log.log(
         EventLog.Level.DEBUG,
