@@ -71,6 +71,7 @@
     <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
     <!-- Unit tests are short. They use up to half as much CPU without the optimizing compiler. -->
     <short.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</short.jvm.options>
+    <compiler.lint>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</compiler.lint>
     <!-- -DskipTests skips everything; -DskipUnitTests leaves the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -519,7 +520,7 @@
             <failOnWarning>true</failOnWarning>
             <!-- Error Prone and NullAway run in tidy's StaticAnalysisIT, which starts them once for all modules. -->
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</arg>
+              <arg>${compiler.lint}</arg>
               <!-- A short-lived JVM uses less CPU without the optimizing compiler. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -738,6 +739,28 @@
                 <failOnWarning>false</failOnWarning>
                 <showWarnings>false</showWarnings>
                 <compilerArgs combine.self="override"/>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Compiles in Maven's own JVM, which saves two JVM starts per module. JAVA_HOME and PATH must name a JDK 25. -->
+      <id>same-jdk</id>
+      <properties>
+        <toolchain.useJdk>IfMatch</toolchain.useJdk>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <fork>false</fork>
+                <compilerArgs combine.self="override">
+                  <arg>${compiler.lint}</arg>
+                </compilerArgs>
               </configuration>
             </plugin>
           </plugins>

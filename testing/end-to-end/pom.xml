@@ -115,18 +115,8 @@
             </configuration>
             <executions>
               <execution>
-                <id>integration-tests</id>
-                <configuration>
-                  <excludedGroups>concurrent</excludedGroups>
-                </configuration>
-              </execution>
-              <execution>
                 <!-- The tests marked @Concurrent, three classes at a time. -->
-                <id>concurrent-integration-tests</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
+                <id>integration-tests</id>
                 <configuration>
                   <groups>concurrent</groups>
                   <argLine>${argLine} ${short.jvm.options}</argLine>
@@ -142,6 +132,18 @@
                       junit.jupiter.execution.parallel.config.fixed.parallelism = 3
                     </configurationParameters>
                   </properties>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- The order is random, so that runs that reach cairn.deadline leave out different classes. -->
+                <id>serial-integration-tests</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <excludedGroups>concurrent</excludedGroups>
+                  <runOrder>random</runOrder>
                 </configuration>
               </execution>
             </executions>

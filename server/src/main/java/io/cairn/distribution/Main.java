@@ -8,6 +8,7 @@ import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.Help;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
 import io.cairn.distribution.process.JournalOutput;
 import io.cairn.distribution.process.JsseSettings;
 import io.cairn.distribution.process.LibraryLog;
@@ -92,6 +93,11 @@ public final class Main {
       }
       return e.exitCode();
     } catch (PluginException e) {
+      if (Configuration.namesVersionFlag(arguments)) {
+        // Installers need the version even if a drop-in is broken.
+        write(FileDescriptor.out, Help.version(Plugins.of(List.of())) + "Plugins: " + e.getMessage() + "\n");
+        return 0;
+      }
       log.log(Level.FATAL, "failed to start", field("error", e.getMessage()));
       return 1;
     } catch (IOException e) {

@@ -73,8 +73,7 @@ public final class Configuration implements Settings {
       Map<String, String> environment,
       Function<Optional<Path>, Plugins> plugins) {
     // Drop-ins declare options, so their directory must be known before the rest is parsed.
-    boolean isVersion = arguments.stream().anyMatch(flag -> flag.matches("--?version(=true)?"));
-    String file = isVersion ? "" : peek(arguments, environment, FILE);
+    String file = namesVersionFlag(arguments) ? "" : peek(arguments, environment, FILE);
     List<Notice> notices = new ArrayList<>();
     Map<?, ?> entries = file.isEmpty() ? Map.of() : ConfigFile.load(path(FILE, file), notices);
     String directory =
@@ -197,6 +196,11 @@ public final class Configuration implements Settings {
                         + "="
                         + secrets.shown(variable, String.valueOf(environment.get(variable))))));
     return values;
+  }
+
+  /** Whether a command line that has not been parsed asks for the version. */
+  public static boolean namesVersionFlag(List<String> arguments) {
+    return arguments.stream().anyMatch(flag -> flag.matches("--?version(=true)?"));
   }
 
   /** Whether only the version is asked for. */
