@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each connection takes a file descriptor and a fixed amount of memory. A process without free
  * descriptors cannot write its files, and idle connections must leave memory for requests. At
  * either limit the listeners stop accepting, and further clients wait in the operating system's
- * queue. Connections that have been idle for {@link #IDLE_MILLIS} are then closed to admit new clients.
+ * queue. Connections that have been idle for {@link #IDLE_MILLIS} are then closed to admit new
+ * clients.
  */
 @OnLane("thread that accepts connections")
 final class ConnectionLimiter {

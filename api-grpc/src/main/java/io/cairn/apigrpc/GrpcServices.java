@@ -43,9 +43,9 @@ import java.util.concurrent.TimeUnit;
  * Server server = InProcessServerBuilder.forName("etcd").addServices(etcd.definitions()).build();
  * }
  *
- * <p>Callers log in with tokens; client certificates on the application's server do not identify users. The
- * application's server limits connections, calls and the size of requests. Watchers, decoded
- * requests and unsent responses may take an eighth of the heap.
+ * <p>Callers log in with tokens; client certificates on the application's server do not identify
+ * users. The application's server limits connections, calls and the size of requests. Watchers,
+ * decoded requests and unsent responses may take an eighth of the heap.
  *
  * <p><b>Threads.</b> Calls run on two threads of this object, so the server may use any executor.
  */

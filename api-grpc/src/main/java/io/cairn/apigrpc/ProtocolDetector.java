@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The server must not send anything before the protocol is known, and HTTP/2 would send its
  * settings at once.
  *
- * <p>While the member is starting, the settings are also delayed until the first request. gRPC clients send no request before they have the settings, and use other members meanwhile, as they do with etcd. Probes
- * and scrapers send their request at once.
+ * <p>While the member is starting, the settings are also delayed until the first request. gRPC
+ * clients send no request before they have the settings, and use other members meanwhile, as they
+ * do with etcd. Probes and scrapers send their request at once.
  */
 @OnLane("event loop of the connection")
 final class ProtocolDetector extends ChannelInboundHandlerAdapter {

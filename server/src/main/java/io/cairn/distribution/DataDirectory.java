@@ -168,8 +168,8 @@ final class DataDirectory implements AutoCloseable {
 
   /**
    * Records the first start of a new member, once it has a log. A start that fails earlier leaves a
-   * directory on which nothing depends, so the next start may use other options. This must be called
-   * before other members or clients can reach this member.
+   * directory on which nothing depends, so the next start may use other options. This must be
+   * called before other members or clients can reach this member.
    *
    * @throws StartException if the directory cannot be written
    */

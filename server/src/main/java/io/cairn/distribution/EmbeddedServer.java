@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * <p>Several may run in one JVM, each in its own data directory. A fatal error of the server, such
  * as a failed disk sync, terminates this JVM.
  *
- * <p><b>Threads.</b> All methods may be called from any thread, but only one thread may call {@link #close}.
+ * <p><b>Threads.</b> All methods may be called from any thread, but only one thread may call {@link
+ * #close}.
  */
 public final class EmbeddedServer implements AutoCloseable {
   /** The last occurrence of an option wins, so callers can override these. */

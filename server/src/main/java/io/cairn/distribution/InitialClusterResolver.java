@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Determines the founding members of a cluster, from the configuration or by the configured discovery method.
+ * Determines the founding members of a cluster, from the configuration or by the configured
+ * discovery method.
  *
  * @param name the member's name
  * @param origin the configured origin

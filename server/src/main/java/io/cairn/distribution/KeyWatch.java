@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notifies a listener of every change of some keys, once and in order.
  *
- * <p>The listener runs on a dedicated thread and may block: the store keeps only revision numbers for a slow listener, not values. If a compaction removes events that a slow listener has not received yet,
- * or if the listener throws, the watch ends. {@link #ended} then reports the cause, and so does the
- * thread's uncaught exception handler, which prints it by default.
+ * <p>The listener runs on a dedicated thread and may block: the store keeps only revision numbers
+ * for a slow listener, not values. If a compaction removes events that a slow listener has not
+ * received yet, or if the listener throws, the watch ends. {@link #ended} then reports the cause,
+ * and so does the thread's uncaught exception handler, which prints it by default.
  */
 public final class KeyWatch implements AutoCloseable {
   /**

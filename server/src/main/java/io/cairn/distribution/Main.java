@@ -95,7 +95,9 @@ public final class Main {
     } catch (PluginException e) {
       if (Configuration.namesVersionFlag(arguments)) {
         // Installers need the version even if a drop-in is broken.
-        write(FileDescriptor.out, Help.version(Plugins.of(List.of())) + "Plugins: " + e.getMessage() + "\n");
+        write(
+            FileDescriptor.out,
+            Help.version(Plugins.of(List.of())) + "Plugins: " + e.getMessage() + "\n");
         return 0;
       }
       log.log(Level.FATAL, "failed to start", field("error", e.getMessage()));

@@ -18,7 +18,8 @@ record SharedLogMarks(Disk disk, String shownPath) {
   private static final String REMOVED = MemberDirectory.MEMBER + "/REMOVED";
 
   /**
-   * Refuses a directory that another engine has used. A forced start may move the directory to a shared log.
+   * Refuses a directory that another engine has used. A forced start may move the directory to a
+   * shared log.
    *
    * @param shared the name of the chosen engine, if its log is shared
    */

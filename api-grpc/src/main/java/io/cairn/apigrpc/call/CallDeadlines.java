@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends the calls of a connection whose deadlines have passed.
  *
- * <p>Nearly every call has a deadline, and completes long before the deadline. The calls are therefore kept in an
- * unordered list, and one timer waits for the earliest deadline seen. With timeouts of five seconds
- * the list is scanned every five seconds, and no call needs its own timer.
+ * <p>Nearly every call has a deadline, and completes long before the deadline. The calls are
+ * therefore kept in an unordered list, and one timer waits for the earliest deadline seen. With
+ * timeouts of five seconds the list is scanned every five seconds, and no call needs its own timer.
  */
 @OnLane("event loop of the connection")
 public final class CallDeadlines {

@@ -10,7 +10,8 @@ public interface PartedResponseClient extends ResponseClient {
   /**
    * Sends some fields of the response. The call's message then has only the last fields.
    *
-   * @param whenWritten runs when the memory of the fields has been freed, unless the call ends first
+   * @param whenWritten runs when the memory of the fields has been freed, unless the call ends
+   *     first
    */
   void sendPart(Reply fields, Runnable whenWritten);
 }

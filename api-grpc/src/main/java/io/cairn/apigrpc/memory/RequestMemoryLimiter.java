@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * requests are queued already, further ones are refused. Small requests need no reservation and
  * never wait.
  *
- * <p>The queue is served in order. A request that is larger than the budget is admitted when no other request holds a reservation.
+ * <p>The queue is served in order. A request that is larger than the budget is admitted when no
+ * other request holds a reservation.
  */
 @ThreadSafe
 public final class RequestMemoryLimiter {

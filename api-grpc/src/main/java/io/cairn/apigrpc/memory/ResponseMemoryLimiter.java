@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A call that holds memory never waits, so there is no deadlock. The queue is served in order;
- * only writes bypass it, because their results cannot be read again. An unread response is discarded when other calls need the memory; see {@code StalledClientCheck}.
+ * only writes bypass it, because their results cannot be read again. An unread response is
+ * discarded when other calls need the memory; see {@code StalledClientCheck}.
  */
 @ThreadSafe
 public final class ResponseMemoryLimiter {

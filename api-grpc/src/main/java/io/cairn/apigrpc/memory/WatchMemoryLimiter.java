@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *       always allowed, because a stream costs more than that in any case.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
  *       which watchers of the same keys share; an array counts once. When the budget is exhausted,
- *       the streams that have held their events for longest drop those events, and read them again when
- *       their clients continue to read. A stream that needs memory again waits in a queue; messages
- *       that fit into a piece never wait.
+ *       the streams that have held their events for longest drop those events, and read them again
+ *       when their clients continue to read. A stream that needs memory again waits in a queue;
+ *       messages that fit into a piece never wait.
  * </ul>
  */
 @ThreadSafe

@@ -115,7 +115,8 @@ public final class Replies {
    * Writes the fields before the events of a {@code WatchResponse}; the events are runs, which are
    * sent unchanged.
    *
-   * @param reasons returns the message that explains why a watcher could not be created, or has ended
+   * @param reasons returns the message that explains why a watcher could not be created, or has
+   *     ended
    */
   public static Reply watchHead(WatchMessage message, Function<Reason, String> reasons) {
     Reply out = new Reply(SMALL);

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. Each
  * check of a probe also has its own path.
  *
- * <p>A check sends the store an ordinary request, without credentials. Its result is null if it passes, and otherwise the reason to report in the response.
+ * <p>A check sends the store an ordinary request, without credentials. Its result is null if it
+ * passes, and otherwise the reason to report in the response.
  *
  * <p>A member that is starting is alive and not ready. It may be recovering or waiting for a
  * majority, and a restart would help with neither.

@@ -2,8 +2,8 @@
 /**
  * Tests whether an object store keeps the contract {@code io.cairn.spi.archive}.
  *
- * <p>This package does not depend on any store. Start at
- * {@link io.cairn.conformancetests.archive.ArchiveFixture}.
+ * <p>This package does not depend on any store. Start at {@link
+ * io.cairn.conformancetests.archive.ArchiveFixture}.
  */
 @NullMarked
 package io.cairn.conformancetests.archive;

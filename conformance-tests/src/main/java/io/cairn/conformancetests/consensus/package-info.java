@@ -7,8 +7,8 @@
  * tests observe the engine only as a state machine, a proposer and a disk. An engine that uses
  * time, disk or network other than through {@code io.cairn.spi.environment} cannot be tested.
  *
- * <p>This package must never depend on an engine or its protocol. Start reading at
- * {@link io.cairn.conformancetests.consensus.ConsensusFixture}.
+ * <p>This package must never depend on an engine or its protocol. Start reading at {@link
+ * io.cairn.conformancetests.consensus.ConsensusFixture}.
  */
 @NullMarked
 package io.cairn.conformancetests.consensus;

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Records one run of an engine and opens the disk images that power failures during that run could
  * leave.
  *
- * <p>Needs {@code strace} and the right to trace, and a backend that
- * {@link java.util.ServiceLoader} finds.
+ * <p>Needs {@code strace} and the right to trace, and a backend that {@link
+ * java.util.ServiceLoader} finds.
  */
 public final class PowerCuts {
   private static final long RECORDING_SECONDS_MAX = 300;

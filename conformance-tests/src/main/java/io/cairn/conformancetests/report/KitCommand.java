@@ -5,8 +5,8 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * A kit as a command of the runner. The runner handles {@code --level}, {@code --seed},
- * {@code --json} and {@code --html}, prints the report, and sets the exit code.
+ * A kit as a command of the runner. The runner handles {@code --level}, {@code --seed}, {@code
+ * --json} and {@code --html}, prints the report, and sets the exit code.
  */
 public interface KitCommand {
   /** The word after the program's name, as in {@code storage}. */

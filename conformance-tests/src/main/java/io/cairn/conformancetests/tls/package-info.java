@@ -5,8 +5,8 @@
  * <p>{@link io.cairn.conformancetests.tls.TlsConformance} has a class per rule. It connects two
  * engines in memory; no socket is opened.
  *
- * <p>This package must never depend on a provider. Start reading at
- * {@link io.cairn.conformancetests.tls.TlsFixture}.
+ * <p>This package must never depend on a provider. Start reading at {@link
+ * io.cairn.conformancetests.tls.TlsFixture}.
  */
 @NullMarked
 package io.cairn.conformancetests.tls;

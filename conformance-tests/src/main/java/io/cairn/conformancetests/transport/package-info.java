@@ -6,8 +6,8 @@
  * a scripted store behind the transport and clients of etcd's gRPC API in front of it, so it cannot
  * test transports of other protocols.
  *
- * <p>This package must never depend on a transport or on Cairn's store. Start reading at
- * {@link io.cairn.conformancetests.transport.TransportFixture}.
+ * <p>This package must never depend on a transport or on Cairn's store. Start reading at {@link
+ * io.cairn.conformancetests.transport.TransportFixture}.
  */
 @NullMarked
 package io.cairn.conformancetests.transport;

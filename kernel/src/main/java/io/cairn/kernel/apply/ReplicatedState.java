@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * state, passes the changes to the flusher, and then completes the proposals.
  *
  * <p>The apply lane owns all data that this class changes. Physical compaction, which trims the
- * private index between two batches, is the only other writer; a lock keeps the two apart
- * ({@link #trim}).
+ * private index between two batches, is the only other writer; a lock keeps the two apart ({@link
+ * #trim}).
  */
 @OnLane("apply")
 public final class ReplicatedState implements StateMachine {

@@ -51,8 +51,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   private long headMillis;
 
   /**
-   * The index from which the deltas can be restored, because a base leads to them;
-   * {@link Long#MAX_VALUE} if no such base is known.
+   * The index from which the deltas can be restored, because a base leads to them; {@link
+   * Long#MAX_VALUE} if no such base is known.
    */
   private long basedIndex = Long.MAX_VALUE;
 
@@ -128,8 +128,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * Records that a listing has found {@code base}, which leads to the delta that ends at
-   * {@code point}.
+   * Records that a listing has found {@code base}, which leads to the delta that ends at {@code
+   * point}.
    */
   synchronized void based(Segment base, Point point) {
     baseMillis = base.millis();

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * compact revision still sees the deletion. Everything else is dropped, and so is a key without
  * remaining records.
  *
- * <p>A chain that loses a record is written again. A long one is written in pieces
- * ({@link LongChain}), because writes have to wait while a step runs. A chain that loses none is
- * only checked.
+ * <p>A chain that loses a record is written again. A long one is written in pieces ({@link
+ * LongChain}), because writes have to wait while a step runs. A chain that loses none is only
+ * checked.
  *
  * <p>The writer may write between two steps; the compaction continues after the last key it has
  * processed. The changes of a step are published with the batch it runs in, and earlier states stay

@@ -54,8 +54,8 @@ final class ReadExecutor {
     /**
      * Reads; may run more than once, each time from the start.
      *
-     * @return null if {@code records} gave up, or if the read is long although
-     *     {@link Records#isShort} is true
+     * @return null if {@code records} gave up, or if the read is long although {@link
+     *     Records#isShort} is true
      */
     @Nullable R run(StateView view, Records records);
   }

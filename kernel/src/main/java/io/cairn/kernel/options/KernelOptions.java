@@ -138,8 +138,8 @@ public record KernelOptions(
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
     /**
-     * Creates parameters with etcd's sizes for a member that accepts requests of
-     * {@code maxRequestBytes}.
+     * Creates parameters with etcd's sizes for a member that accepts requests of {@code
+     * maxRequestBytes}.
      */
     public static Watch of(int progressMillis, int maxRequestBytes) {
       return new Watch(progressMillis, maxRequestBytes + MESSAGE_OVERHEAD_BYTES);

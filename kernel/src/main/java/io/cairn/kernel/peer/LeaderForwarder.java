@@ -33,8 +33,8 @@ public final class LeaderForwarder {
    */
   public interface Work<R> {
     /**
-     * Executes the request on this member: completes {@code answer} eventually, or runs
-     * {@code again} if this member no longer leads.
+     * Executes the request on this member: completes {@code answer} eventually, or runs {@code
+     * again} if this member no longer leads.
      */
     void here(CompletableFuture<R> answer, Runnable again);
 

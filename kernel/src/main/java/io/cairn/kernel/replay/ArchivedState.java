@@ -148,8 +148,8 @@ public final class ArchivedState implements AutoCloseable {
     }
 
     /**
-     * Whether a record survives the compaction, by the rule of
-     * {@link io.cairn.kernel.index.IndexCompaction}.
+     * Whether a record survives the compaction, by the rule of {@link
+     * io.cairn.kernel.index.IndexCompaction}.
      */
     private boolean survives(RevisionKey at, Bytes record, IndexView keys) {
       if (at.main() > floor || at.tombstone()) {

@@ -21,16 +21,16 @@ public interface Proposer {
    * large.
    *
    * @param room the memory for values that the response reads from the store; if the memory is not
-   *     enough, the command is still executed, and the caller gets
-   *     {@link io.cairn.spi.store.Reason.AnswerTooLarge}
+   *     enough, the command is still executed, and the caller gets {@link
+   *     io.cairn.spi.store.Reason.AnswerTooLarge}
    * @return completes with the outcome of applying it here, or fails with {@link
    *     io.cairn.spi.store.StoreException}
    */
   <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room);
 
   /**
-   * Proposes a client's command. If the queue is almost full, the command is refused if
-   * {@code client} is a heavy user of memory.
+   * Proposes a client's command. If the queue is almost full, the command is refused if {@code
+   * client} is a heavy user of memory.
    */
   default <R> CompletableFuture<R> propose(
       Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {

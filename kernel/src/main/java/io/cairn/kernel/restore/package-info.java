@@ -6,8 +6,8 @@
  * <p>A restored member is like one that has received a snapshot from another member. Its applied
  * index is that of the last entry that adds a founder, and its log begins after it, so members that
  * join later receive a snapshot. All founders must have the same content, and their logs cannot
- * prove that. So the cluster's id is derived from the content
- * ({@link io.cairn.kernel.cluster.MemberIds#ofRestoredCluster}).
+ * prove that. So the cluster's id is derived from the content ({@link
+ * io.cairn.kernel.cluster.MemberIds#ofRestoredCluster}).
  *
  * <p>This package does not know files, directories or logs. {@code io.cairn.kernel.backup} reads
  * the database format. Start reading at {@link io.cairn.kernel.restore.Restoration}.

@@ -45,8 +45,8 @@
  * transfer but cannot corrupt a store.
  *
  * <p>At the end the receiver counts and hashes what it has stored, and compares the result with the
- * sender's. Equal records, compact revisions and tables give equal results, and equal
- * {@code HashKV}.
+ * sender's. Equal records, compact revisions and tables give equal results, and equal {@code
+ * HashKV}.
  *
  * <h2>Memory</h2>
  *

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Everything below {@link #next} has been sent. While {@code next < liveFrom} the watcher is
  * catching up, and the revisions between the two are searched. From {@link #liveFrom} on, the apply
- * lane notes the numbers of the revisions that have events for it. It notes at most
- * {@link #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the
- * numbers are dropped and the watcher catches up again. For a watcher of the whole key space no
- * numbers are noted: every published revision has events for it.
+ * lane notes the numbers of the revisions that have events for it. It notes at most {@link
+ * #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the numbers are
+ * dropped and the watcher catches up again. For a watcher of the whole key space no numbers are
+ * noted: every published revision has events for it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
  */
@@ -26,8 +26,8 @@ final class Watcher {
   private static final int WATCHER_BYTES = 448;
 
   /**
-   * The minimum length of the array of noted revisions. Its memory is included in
-   * {@link #WATCHER_BYTES}.
+   * The minimum length of the array of noted revisions. Its memory is included in {@link
+   * #WATCHER_BYTES}.
    */
   private static final int NOTED_MIN = 4;
 

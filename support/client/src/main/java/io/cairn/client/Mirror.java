@@ -17,9 +17,10 @@ import java.util.function.Supplier;
 /**
  * A copy of some keys in memory, which follows the store until it is closed.
  *
- * <p>The copy always equals the store at some revision, so a transaction is never partly visible. It lags behind the store, without limit while the member is cut off from its cluster; see
- * {@link #sync}. If changes are compacted before they arrive, the mirror lists the keys again and
- * reports the differences to its listener.
+ * <p>The copy always equals the store at some revision, so a transaction is never partly visible.
+ * It lags behind the store, without limit while the member is cut off from its cluster; see {@link
+ * #sync}. If changes are compacted before they arrive, the mirror lists the keys again and reports
+ * the differences to its listener.
  *
  * <p>A mirror fails if its listener throws. Reads then throw {@link IllegalStateException} instead
  * of returning stale data.

@@ -11,9 +11,9 @@ import java.util.SequencedCollection;
 /**
  * Chooses a connection to close when too many connections have not identified themselves.
  *
- * <p>Refusing the newest connection would let any client lock other clients out by holding idle connections.
- * So the oldest connection of the host with the most connections is closed. A host that floods the
- * port displaces only its own connections.
+ * <p>Refusing the newest connection would let any client lock other clients out by holding idle
+ * connections. So the oldest connection of the host with the most connections is closed. A host
+ * that floods the port displaces only its own connections.
  */
 public final class Eviction {
   private Eviction() {}

@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of slow handshake steps that wait for a thread. Steps run in arrival order unless the wait becomes long.
+ * The queue of slow handshake steps that wait for a thread. Steps run in arrival order unless the
+ * wait becomes long.
  *
  * <p>When more clients connect than can be served, arrival order would make all of them time out,
  * and their signatures would be computed for nothing. So as soon as the oldest step has waited for

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The handshake of a member at the beginning of a stream: the opener sends one in the request headers, and the acceptor in the response headers.
+ * The handshake of a member at the beginning of a stream: the opener sends one in the request
+ * headers, and the acceptor in the response headers.
  *
  * <p>It begins with the newest and the oldest version that the member supports, in a format that
  * never changes; both sides then use the lower of the two newest versions. Later versions append

@@ -13,8 +13,10 @@ import java.util.function.Consumer;
 /**
  * Builds the directory {@code cairn} of a distribution, and its archive.
  *
- * <p>One file lists the inputs of the Java runtime, and another lists the inputs of everything else. Each file is written last, and the work is skipped while the file is up to date. The jars are never rewritten without the start-up cache,
- * because the JVM accepts the cache only for jars of the same size and modification time.
+ * <p>One file lists the inputs of the Java runtime, and another lists the inputs of everything
+ * else. Each file is written last, and the work is skipped while the file is up to date. The jars
+ * are never rewritten without the start-up cache, because the JVM accepts the cache only for jars
+ * of the same size and modification time.
  */
 final class Assembly {
   private static final String HOME = "cairn";

@@ -46,8 +46,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Connect</b> by {@link #endpoint} with any etcd client, by {@link #newClient} through
  *       Java, or by {@link #put} and {@link #get} to set up and check data.
  *   <li><b>Advance time</b> with {@link #advance}. Leases expire only through this method, unless
- *   {@link
- *       CairnStore#realTime} is set.
+ *       {@link CairnStore#realTime} is set.
  *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
  *       #slowDisk} and {@link #cutWatches}, each of which waits until the store serves again, if it
  *       can; {@link #heal} undoes all faults.

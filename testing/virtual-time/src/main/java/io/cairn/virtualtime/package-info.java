@@ -3,9 +3,9 @@
  * Virtual time for tests that run whole members in one thread: a clock, lanes, disks and a network.
  *
  * <p>Start reading at {@link io.cairn.virtualtime.EventQueue}, which orders everything that
- * happens; the simulator runs its own members on that queue.
- * {@link io.cairn.virtualtime.VirtualTime} is enough for other tests. This package depends only on
- * {@code io.cairn.spi}, and follows its contracts.
+ * happens; the simulator runs its own members on that queue. {@link
+ * io.cairn.virtualtime.VirtualTime} is enough for other tests. This package depends only on {@code
+ * io.cairn.spi}, and follows its contracts.
  */
 @NullMarked
 package io.cairn.virtualtime;
