@@ -114,6 +114,8 @@ final class StaticAnalysisIT {
     options.addAll(List.of("--processor-path", scratch.toString()));
     if (Files.exists(compilation.sources().resolve("module-info.java"))) {
       options.addAll(List.of("--module-path", jarsOf(compilation.classPath())));
+      // The default is this JVM's class path, whose Error Prone classes a module cannot resolve.
+      options.addAll(List.of("--class-path", scratch.toString()));
     } else {
       options.addAll(List.of("--class-path", compilation.classPath()));
     }
