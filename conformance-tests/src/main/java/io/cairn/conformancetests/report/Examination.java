@@ -105,12 +105,14 @@ public final class Examination {
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
             .selectors(suites.stream().map(suite -> selectClass(suite)).toList())
-            .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
+            // The caller's JUnit settings could skip the kit's tests or run them in parallel.
+            .enableImplicitConfigurationParameters(false)
             .build();
     LauncherConfig config =
         LauncherConfig.builder()
             .enableTestExecutionListenerAutoRegistration(false)
             .enableLauncherSessionListenerAutoRegistration(false)
+            .enablePostDiscoveryFilterAutoRegistration(false)
             .addTestExecutionListeners(listener)
             .build();
     try (LauncherSession session = LauncherFactory.openSession(config)) {

@@ -2,6 +2,7 @@
 package io.cairn.conformancetests.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.launcher.LauncherConstants.DRY_RUN_PROPERTY_NAME;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +109,16 @@ final class ExaminationTest {
         .startsWith(
             "CONFORMANT: sample, a subject (3 passed, 1 refused by declaration, 2 not tested; ")
         .endsWith("not tried: level full (this run was smoke), R4, R6");
+  }
+
+  @Test
+  void junitSettingsOfTheCallerDoNotApply() {
+    System.setProperty(DRY_RUN_PROPERTY_NAME, "true");
+    try {
+      assertThat(examine(false).run(SampleSuite.class).resultsWith(Outcome.FAILED)).hasSize(3);
+    } finally {
+      System.clearProperty(DRY_RUN_PROPERTY_NAME);
+    }
   }
 
   @Test
