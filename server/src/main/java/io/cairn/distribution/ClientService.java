@@ -11,6 +11,7 @@ import io.cairn.distribution.plugins.Installed;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.RotatingFile;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.kernel.directory.Repairs;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
@@ -37,6 +38,7 @@ final class ClientService {
   private final TimeSource time;
   private final ServerMetrics metrics;
   private final MemberParts parts;
+  private final Repairs repairs;
 
   /**
    * The first listener serves the client URLs. The list is empty until {@link #listen} is called.
@@ -50,13 +52,15 @@ final class ClientService {
       ThreadLanes lanes,
       TimeSource time,
       ServerMetrics metrics,
-      MemberParts parts) {
+      MemberParts parts,
+      Repairs repairs) {
     this.config = config;
     this.log = log;
     this.lanes = lanes;
     this.time = time;
     this.metrics = metrics;
     this.parts = parts;
+    this.repairs = repairs;
   }
 
   /**
@@ -150,6 +154,7 @@ final class ClientService {
     AuditLog records = new AuditLog(file, lanes.lane("audit"), log);
     started.add("audit log", records::close);
     metrics.add(records);
+    repairs.listen(repair -> records.add(repair, time.wallMillis()));
     AccessPlugin.Parts access = parts.access();
     return new AuditedStore(
         store,

@@ -9,6 +9,7 @@ import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.directory.Repairs;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
@@ -47,6 +48,7 @@ final class DataDirectory implements AutoCloseable {
   private final FileDisk disk;
   private final Rng rng;
   private final EventLog log;
+  private final Repairs repairs;
   private @Nullable DirectoryLock lock;
   private @Nullable MemberIdentity identity;
 
@@ -57,11 +59,12 @@ final class DataDirectory implements AutoCloseable {
   private List<ConfigurationChange> firstEntries = List.of();
 
   @Inject
-  DataDirectory(ServerConfig config, FileDisk disk, Rng rng, EventLog log) {
+  DataDirectory(ServerConfig config, FileDisk disk, Rng rng, EventLog log, Repairs repairs) {
     this.config = config;
     this.disk = disk;
     this.rng = rng;
     this.log = log;
+    this.repairs = repairs;
   }
 
   /**
@@ -90,6 +93,7 @@ final class DataDirectory implements AutoCloseable {
       var _ = directory.read();
       disk.createDirectories(MemberDirectory.MEMBER);
       lock = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
+      repairs.load();
       Optional<MemberIdentity> found = directory.read();
       if (found.isPresent() && found.get().boot() > 0) {
         marks()

@@ -14,6 +14,7 @@ import io.cairn.environment.FileDisk;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.kernel.directory.Repairs;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.consensus.Consensus;
@@ -144,6 +145,16 @@ public interface EnvironmentModule {
   @Singleton
   static FileDisk fileDisk(ServerConfig config) {
     return config.syncs() ? new FileDisk(config.dataDir()) : FileDisk.withoutSync(config.dataDir());
+  }
+
+  /** The record of repairs. It is loaded once the data directory is locked. */
+  @Provides
+  @Singleton
+  static Repairs repairs(
+      ServerConfig config, FileDisk disk, TimeSource time, EventLog log, MetricRegistry metrics) {
+    Repairs repairs = new Repairs(disk, time, log, config.values().count("repair-limit"));
+    metrics.add(repairs);
+    return repairs;
   }
 
   /** Available once the member's directory is open. */

@@ -4,6 +4,7 @@ package io.cairn.distribution.audit;
 import static io.cairn.spi.environment.EventLog.field;
 
 import com.google.gson.stream.JsonWriter;
+import io.cairn.kernel.directory.Repair;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
@@ -15,6 +16,7 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -92,6 +94,18 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     this.log = log;
     this.queueBytesMax = queueBytesMax;
     this.refusedCreditBytes = Priority.REFUSED.markOf(queueBytesMax);
+  }
+
+  /** Records that a repair of this member has begun or ended. */
+  public void add(Repair repair, long wallMillis) {
+    List<AuditRecord.Detail> details =
+        List.of(
+            new AuditRecord.Detail("action", repair.kind().label()),
+            new AuditRecord.Detail("begun", Instant.ofEpochMilli(repair.begunMillis()).toString()),
+            new AuditRecord.Detail("cause", repair.cause()));
+    add(
+        new AuditRecord(wallMillis, "", "", "Repair", details, null, repair.state().label()),
+        Priority.ADMINISTRATION);
   }
 
   /** Queues a record, or drops it if its priority has no space left. */

@@ -8,6 +8,7 @@ import io.cairn.distribution.config.ServerConfig.Listen;
 import io.cairn.distribution.config.ServerConfig.Log;
 import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.kernel.directory.MemberDirectory;
+import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.transport.TransportOptions;
@@ -218,6 +219,10 @@ final class ConfigResolver {
 
   private Cluster cluster(String name) {
     checkTimes();
+    if (values.count("repair-limit") > Repairs.LIMIT_MAX) {
+      throw ConfigException.invalid(
+          "--repair-limit must be at most " + Repairs.LIMIT_MAX + ", or 0 for no limit");
+    }
     return new Cluster(
         origin(name),
         values.count("heartbeat-interval"),

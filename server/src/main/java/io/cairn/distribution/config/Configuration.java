@@ -310,7 +310,7 @@ public final class Configuration implements Settings {
   }
 
   /** Returns the number, clamped to an {@code int}. This suits limits that are never reached. */
-  int count(String name) {
+  public int count(String name) {
     return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 

@@ -147,6 +147,11 @@ final class StoreOptions {
             "snapshot-catchup-entries", UNSIGNED, "5000", LOG_SIZE, "Entries kept for followers.")
         .add("max-learners", SIGNED, "1", "Maximum number of learners.")
         .add("learner-serves-reads", BOOL, "false", "Serve reads and watches while a learner.")
+        .add(
+            "repair-limit",
+            UNSIGNED,
+            "5",
+            "Repairs within an hour before a member stops; 0: no limit.")
         .add("corrupt-check-time", DURATION, "0s", "Time between comparisons of all data.")
         .add(
             "compact-hash-check-time",

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.directory;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One automatic repair of a data directory.
+ *
+ * @param number counts the repairs of the directory, from 1
+ * @param begunMillis the wall clock time at which the repair began
+ * @param cause what was found, as one short line of ASCII
+ */
+public record Repair(long number, long begunMillis, Kind kind, State state, String cause) {
+  private static final int CAUSE_LENGTH_MAX = 140;
+
+  /** The method of a repair. */
+  public enum Kind {
+    /** The storage engine is replaced. The member keeps its id, its vote and its log. */
+    REBUILD,
+    /** The member returns under a new id, without its former data. */
+    REJOIN;
+
+    /** The name in files, logs and metrics. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The progress of a repair. */
+  public enum State {
+    /** The repair is in progress. */
+    BEGUN,
+    /** The member has its cluster's data again. */
+    FINISHED,
+    /** The repair was given up, or another repair took its place. */
+    ABANDONED;
+
+    /** The name in files and logs. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Shortens the cause, which may quote damaged data. */
+  public Repair {
+    cause =
+        cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)).replaceAll("[^ -~]", "?");
+  }
+
+  Repair with(State next) {
+    return new Repair(number, begunMillis, kind, next, cause);
+  }
+
+  String line() {
+    return number
+        + " "
+        + Instant.ofEpochMilli(begunMillis)
+        + " "
+        + kind.label()
+        + " "
+        + state.label()
+        + " "
+        + cause
+        + "\n";
+  }
+
+  /** Parses the result of {@link #line}; empty if the line is damaged. */
+  static Optional<Repair> parse(String line) {
+    String[] words = line.split(" ", 5);
+    if (words.length < 5) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new Repair(
+              Long.parseLong(words[0]),
+              Instant.parse(words[1]).toEpochMilli(),
+              Kind.valueOf(words[2].toUpperCase(Locale.ROOT)),
+              State.valueOf(words[3].toUpperCase(Locale.ROOT)),
+              words[4]));
+    } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.directory;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record of a data directory's automatic repairs. It limits how often a member repairs itself,
+ * keeps the replaced files, and reports each repair to the log, the metrics and a listener.
+ *
+ * <p>The record is the file {@code repairs/HISTORY}, with one line for each of the latest repairs.
+ * It is outside {@code member}, so that it outlasts the member's id. No data depends on it: a
+ * damaged line is skipped, and an operator may remove the directory while the member is stopped.
+ *
+ * <p><b>Blocking.</b> Methods that declare {@link IOException} wait for the disk.
+ */
+@ThreadSafe
+public final class Repairs implements MetricSource {
+  /** The highest limit of repairs per hour. The history has that many lines. */
+  public static final int LIMIT_MAX = 20;
+
+  static final String DIRECTORY = "repairs";
+  private static final String HISTORY = DIRECTORY + "/HISTORY";
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final long DAY_MILLIS = 24 * HOUR_MILLIS;
+
+  /** The member has reached its limit of repairs, and must stop. */
+  public static final class TooMany extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    private TooMany(String message) {
+      super(message);
+    }
+  }
+
+  private final Disk disk;
+  private final TimeSource time;
+  private final EventLog log;
+  private final int limit;
+  private final KeptFiles kept;
+
+  // Written under the lock. Metrics read it without the lock, which is held during disk writes.
+  private volatile List<Repair> history = List.of();
+
+  // Guarded by this.
+  private final List<Repair> untold = new ArrayList<>();
+  private @Nullable Consumer<Repair> listener;
+
+  /**
+   * Creates the record of the data directory {@code disk}; call {@link #load} before using it.
+   *
+   * @param limit the maximum number of repairs within an hour; 0 for no limit
+   */
+  public Repairs(Disk disk, TimeSource time, EventLog log, int limit) {
+    this.disk = disk;
+    this.time = time;
+    this.log = log;
+    this.limit = limit;
+    this.kept = new KeptFiles(disk, log);
+  }
+
+  /** Reads the history. Call it when the data directory is locked. */
+  public synchronized void load() throws IOException {
+    if (!disk.exists(HISTORY)) {
+      return;
+    }
+    List<String> lines;
+    try {
+      lines = SmallFile.read(disk, HISTORY).lines().toList();
+    } catch (SmallFile.TooLarge e) {
+      lines = List.of(""); // The file is treated as one damaged line.
+    }
+    history = lines.stream().flatMap(line -> Repair.parse(line).stream()).toList();
+    if (history.size() < lines.size()) {
+      log.warn("skipped damaged lines in the history of repairs", field("path", HISTORY));
+    }
+  }
+
+  /** The latest repairs, oldest first. */
+  public List<Repair> history() {
+    return history;
+  }
+
+  /** The repair that has begun and not ended, in this run of the member or an earlier one. */
+  public Optional<Repair> findPending() {
+    List<Repair> all = history;
+    return all.isEmpty() || all.getLast().state() != Repair.State.BEGUN
+        ? Optional.empty()
+        : Optional.of(all.getLast());
+  }
+
+  /**
+   * Records durably that a repair begins. A pending repair of the same kind continues instead, so a
+   * restart during a repair is not counted. A pending repair of another kind is abandoned.
+   *
+   * @throws TooMany if the limit is reached; the message says what to do
+   */
+  public synchronized void begin(Repair.Kind kind, String cause) throws IOException {
+    if (findPending().filter(pending -> pending.kind() == kind).isPresent()) {
+      return;
+    }
+    long recent = within(HOUR_MILLIS).count();
+    if (limit > 0 && recent >= limit) {
+      throw new TooMany(
+          ("this member needs another repair (%s) after %d within an hour, so it stops; its disk or"
+                  + " memory is probably faulty. The file '%s' in the data directory lists the"
+                  + " repairs. Replace the hardware, or remove that file to allow more repairs")
+              .formatted(cause, recent, HISTORY));
+    }
+    abandon();
+    long last =
+        Stream.concat(history.stream().map(Repair::number), kept.list().stream())
+            .reduce(0L, Math::max);
+    Repair repair = new Repair(last + 1, time.wallMillis(), kind, Repair.State.BEGUN, cause);
+    record(repair);
+    log.warn(
+        "this member repairs itself",
+        field("repair", repair.number()),
+        field("kind", kind.label()),
+        field("cause", cause));
+  }
+
+  /**
+   * Moves a file or a directory tree to the directory of the latest repair, and does nothing if the
+   * path does not exist. A crash may leave a part of a tree behind; the call can then be repeated.
+   * The files of the last two repairs are kept, as long as the disk has space for their
+   * replacement.
+   */
+  public synchronized void keepAside(String path) throws IOException {
+    kept.keep(history.isEmpty() ? 0 : history.getLast().number(), path);
+  }
+
+  /** Records that the pending repair has succeeded. Does nothing if none is pending. */
+  public synchronized void finish() throws IOException {
+    end(Repair.State.FINISHED, "this member has repaired itself");
+  }
+
+  /** Records that the pending repair is given up. Does nothing if none is pending. */
+  public synchronized void abandon() throws IOException {
+    end(Repair.State.ABANDONED, "this member has abandoned a repair");
+  }
+
+  /** Passes each change of a repair to {@code next}, starting with those since {@link #load}. */
+  public synchronized void listen(Consumer<Repair> next) {
+    listener = next;
+    untold.forEach(next);
+    untold.clear();
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    MetricSink.Values recent =
+        sink.gauge(
+            "cairn_repairs_last_day",
+            "Repairs of this data directory that began in the last 24 hours.");
+    for (Repair.Kind kind : Repair.Kind.values()) {
+      recent.add(
+          within(DAY_MILLIS).filter(each -> each.kind() == kind).count(), "kind", kind.label());
+    }
+    MetricSink.Values running =
+        sink.gauge("cairn_repair_in_progress", "1 while this member repairs itself, otherwise 0.");
+    for (Repair.Kind kind : Repair.Kind.values()) {
+      running.add(
+          findPending().filter(each -> each.kind() == kind).stream().count(), "kind", kind.label());
+    }
+    List<Repair> all = history;
+    sink.counter("cairn_repairs_total", "Repairs of this data directory since it was created.")
+        .add(all.isEmpty() ? 0 : all.getLast().number());
+  }
+
+  /** The repairs that began within {@code millis} of now. The clock may have been set back. */
+  private Stream<Repair> within(long millis) {
+    long now = time.wallMillis();
+    return history.stream().filter(repair -> Math.abs(now - repair.begunMillis()) < millis);
+  }
+
+  private void end(Repair.State state, String message) throws IOException {
+    Optional<Repair> pending = findPending();
+    if (pending.isEmpty()) {
+      return;
+    }
+    Repair repair = pending.get().with(state);
+    record(repair);
+    String files = KeptFiles.directory(repair.number());
+    log.warn(
+        message,
+        field("repair", repair.number()),
+        field("kind", repair.kind().label()),
+        field("cause", repair.cause()),
+        field("took", Math.max(0, time.wallMillis() - repair.begunMillis()) + "ms"),
+        field("kept-files", disk.exists(files) ? files : "none"));
+  }
+
+  private void record(Repair repair) throws IOException {
+    List<Repair> next = new ArrayList<>(history);
+    next.removeIf(other -> other.number() == repair.number());
+    next.add(repair);
+    List<Repair> latest =
+        List.copyOf(next.subList(Math.max(0, next.size() - LIMIT_MAX), next.size()));
+    disk.createDirectories(DIRECTORY);
+    disk.syncDirectory("");
+    SmallFile.replace(
+        disk, HISTORY, latest.stream().map(Repair::line).collect(Collectors.joining()));
+    history = latest;
+    if (listener != null) {
+      listener.accept(repair);
+    } else if (untold.size() < 2 * LIMIT_MAX) {
+      untold.add(repair);
+    }
+  }
+}
