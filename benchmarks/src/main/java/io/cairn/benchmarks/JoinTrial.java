@@ -41,7 +41,7 @@ final class JoinTrial implements Trial {
         LoadResult alone = server.load(puts, SETTLE_SECONDS, 3 * settings.seconds());
         CompletableFuture<Double> joined = new CompletableFuture<>();
         LoadResult beside =
-            server.loadBeside(
+            server.loadConcurrently(
                 puts,
                 SETTLE_SECONDS,
                 JOIN_SECONDS_MAX,

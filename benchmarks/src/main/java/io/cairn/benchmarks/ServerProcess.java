@@ -135,12 +135,12 @@ final class ServerProcess implements AutoCloseable {
    * Runs a load against the leader. After {@code warmSeconds}, starts an event and measures until
    * it completes.
    */
-  LoadResult loadBeside(
+  LoadResult loadConcurrently(
       Workload workload, double warmSeconds, double secondsMax, Supplier<? extends Future<?>> event)
       throws IOException {
     MemberProcess leader = leader();
     try (LoadGenerator generator = generator(List.of(leader.endpoint()), workload, pids())) {
-      return checked(generator.runBeside(warmSeconds, secondsMax, event));
+      return checked(generator.runConcurrently(warmSeconds, secondsMax, event));
     } catch (IOException e) {
       throw leader.failure(e.getMessage(), e);
     }

@@ -81,7 +81,7 @@ final class UsersTrial implements Trial {
     LoadResult alone = server.load(load, SETTLE_SECONDS, settings.seconds());
     CompletableFuture<LoadResult> loggedIn = new CompletableFuture<>();
     LoadResult beside =
-        server.loadBeside(
+        server.loadConcurrently(
             load,
             SETTLE_SECONDS,
             LOGIN_SECONDS_MAX,

@@ -25,9 +25,9 @@ import io.cairn.kernel.maintenance.MaintenanceFacade;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
-import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.ConsensusProposer;
 import io.cairn.kernel.request.MemberStatus;
@@ -287,7 +287,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 requests));
     this.memberLifecycle = new MemberLifecycle(context, replica.members, parts.network());
     this.historyComparison = new HistoryComparison(context, maintenance, replica.members, calls);
-    calls.serve(this::answer);
+    calls.serve(this::serve);
     this.autoCompaction =
         new AutoCompaction(
             options.retention(),
@@ -378,15 +378,15 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
         rng.split("archive"));
   }
 
-  private CompletionStage<PeerAnswer> answer(PeerRequest request) {
+  private CompletionStage<PeerResponse> serve(PeerRequest request) {
     return switch (request) {
-      case PeerRequest.KeepAlive keepAlive -> lease.answer(keepAlive);
-      case PeerRequest.TimeToLive question -> lease.answer(question);
-      case PeerRequest.Promote promotion -> cluster.answer(promotion);
-      case PeerRequest.CompactionHash question -> historyComparison.answer(question);
-      case PeerRequest.ContentHash question -> historyComparison.answer(question);
+      case PeerRequest.KeepAlive keepAlive -> lease.serve(keepAlive);
+      case PeerRequest.TimeToLive question -> lease.serve(question);
+      case PeerRequest.Promote promotion -> cluster.serve(promotion);
+      case PeerRequest.CompactionHash question -> historyComparison.serve(question);
+      case PeerRequest.ContentHash question -> historyComparison.serve(question);
       case PeerRequest.MemoryLimits _ -> CompletableFuture.completedFuture(admission.ownLimits());
-      case PeerRequest.Trace note -> replica.traces.answer(note);
+      case PeerRequest.Trace note -> replica.traces.serve(note);
     };
   }
 

@@ -108,18 +108,18 @@ final class Bootstrap {
 
   private List<String> checkInitialCluster() throws StartException {
     if (origin.initial().isEmpty()) {
-      throw mistake("initial cluster unset and no discovery endpoints found");
+      throw startError("initial cluster unset and no discovery endpoints found");
     }
     List<String> own = origin.initial().get(name);
     if (own == null) {
-      throw mistake(
+      throw startError(
           "couldn't find local name \"" + name + "\" in the initial cluster configuration");
     }
     Set<String> seen = new HashSet<>();
     for (List<String> urls : origin.initial().values()) {
       for (String url : urls) {
         if (!seen.add(url)) {
-          throw mistake("initial cluster " + shown() + " has duplicate url");
+          throw startError("initial cluster " + shown() + " has duplicate url");
         }
       }
     }
@@ -145,7 +145,7 @@ final class Bootstrap {
     try {
       same = match.isSame(own, advertised);
     } catch (UnknownHostException e) {
-      throw mistake(
+      throw startError(
           "failed to resolve %s to match --initial-cluster=%s (%s)"
               .formatted(String.join(",", advertised), given, e.getMessage()));
     }
@@ -154,12 +154,12 @@ final class Bootstrap {
     }
     List<String> missing = without(own, advertised);
     if (!missing.isEmpty()) {
-      throw mistake(
+      throw startError(
           "--initial-cluster has %s but missing from --initial-advertise-peer-urls=%s (%s)"
               .formatted(
                   named(missing), String.join(",", advertised), difference(advertised, own)));
     }
-    throw mistake(
+    throw startError(
         "--initial-advertise-peer-urls has %s but missing from --initial-cluster=%s"
             .formatted(String.join(",", without(advertised, own)), given));
   }
@@ -212,12 +212,12 @@ final class Bootstrap {
     StartException refusal = null;
     List<String> silent = new ArrayList<>();
     for (Asked asked : askOthers(JOIN_SECONDS)) {
-      Answer answer = await(asked, JOIN_SECONDS);
-      if (answer.description() == null) {
-        silent.add("could not get cluster response from " + asked.url() + ": " + answer.why());
+      Response response = await(asked, JOIN_SECONDS);
+      if (response.description() == null) {
+        silent.add("could not get cluster response from " + asked.url() + ": " + response.why());
       } else {
         try {
-          return join(own, answer.description());
+          return join(own, response.description());
         } catch (StartException e) {
           refusal = e;
         }
@@ -298,7 +298,7 @@ final class Bootstrap {
   }
 
   /** A request in flight. */
-  private record Asked(String url, CompletableFuture<Answer> answer) {}
+  private record Asked(String url, CompletableFuture<Response> response) {}
 
   /**
    * The result of a request.
@@ -306,20 +306,20 @@ final class Bootstrap {
    * @param description the response; null if there is none
    * @param why the reason if there is none
    */
-  private record Answer(@Nullable ClusterDescription description, String why) {
-    static Answer of(ClusterDescription description) {
+  private record Response(@Nullable ClusterDescription description, String why) {
+    static Response of(ClusterDescription description) {
       return description.membership().members().isEmpty()
-          ? new Answer(null, "the member does not know its cluster yet")
-          : new Answer(description, "");
+          ? new Response(null, "the member does not know its cluster yet")
+          : new Response(description, "");
     }
 
     /** The result for a member that does not respond, or whose response cannot be decoded. */
-    static Answer without(Throwable failure) {
+    static Response without(Throwable failure) {
       Throwable first = failure;
       while (first.getCause() != null) {
         first = first.getCause();
       }
-      return new Answer(null, String.valueOf(first.getMessage()));
+      return new Response(null, String.valueOf(first.getMessage()));
     }
   }
 
@@ -329,16 +329,16 @@ final class Bootstrap {
         inquiry
             .ask(url, nanos)
             .thenApply(ClusterDescription::decode)
-            .thenApply(Answer::of)
-            .exceptionally(Answer::without)
+            .thenApply(Response::of)
+            .exceptionally(Response::without)
             .toCompletableFuture());
   }
 
-  private static Answer await(Asked asked, long seconds) throws StartException {
+  private static Response await(Asked asked, long seconds) throws StartException {
     try {
-      return asked.answer().get(2 * seconds, TimeUnit.SECONDS);
+      return asked.response().get(2 * seconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      return new Answer(null, "the request timed out");
+      return new Response(null, "the request timed out");
     } catch (ExecutionException e) {
       throw new IllegalStateException("a failed request was not converted to a result", e);
     } catch (InterruptedException e) {
@@ -348,10 +348,10 @@ final class Bootstrap {
   }
 
   private StartException unmatched(String why) {
-    return mistake("error validating peerURLs " + shown() + ": " + why);
+    return startError("error validating peerURLs " + shown() + ": " + why);
   }
 
-  private StartException mistake(String message) {
+  private StartException startError(String message) {
     return new StartException(message, hints());
   }
 

@@ -225,8 +225,8 @@ final class DataDirectory implements AutoCloseable {
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
       throws IOException {
     ServerConfig.Origin origin = config.cluster().origin();
-    boolean foundsAlone = !origin.joins() && origin.initial().size() == 1;
-    return foundsAlone && found.backend().equals(backend) && !stoppedMember.hasMetOthers(disk);
+    boolean isSoleFounder = !origin.joins() && origin.initial().size() == 1;
+    return isSoleFounder && found.backend().equals(backend) && !stoppedMember.hasMetOthers(disk);
   }
 
   /**

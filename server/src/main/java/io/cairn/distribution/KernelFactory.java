@@ -11,7 +11,7 @@ import io.cairn.environment.FileDisk;
 import io.cairn.environment.SystemMemory;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.directory.EngineFolders;
+import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
@@ -81,14 +81,14 @@ final class KernelFactory {
     long begun = time.nanos();
     Consensus replication = parts.consensus();
     AccessPlugin.Parts access = parts.access();
-    EngineFolders engines =
-        new EngineFolders(
+    EngineDirectories engines =
+        new EngineDirectories(
             disk,
-            folder ->
+            directory ->
                 metrics.measured(
                     backend.open(
                         new StorageOptions(
-                            disk.resolve(folder),
+                            disk.resolve(directory),
                             Tables.ALL,
                             plan.engineBytes(),
                             natives,

@@ -59,7 +59,7 @@ public final class Main {
   }
 
   private static void run(List<String> arguments, Assembler assembler) {
-    NameCache.disable();
+    DnsCache.disable();
     JsseSettings.apply();
     int exitCode = exitCode(arguments, assembler);
     if (exitCode != 0) {
@@ -132,7 +132,7 @@ public final class Main {
       }
       // A full GC promotes the startup objects now, so that no request waits for that later.
       if (!server.start(signal.received(), System::gc).isEmpty()) {
-        SystemdNotifier.tellReady(System.getenv(SystemdNotifier.VARIABLE), log);
+        SystemdNotifier.notifyReady(System.getenv(SystemdNotifier.VARIABLE), log);
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();
       boolean departed = !signal.received().isDone();

@@ -188,13 +188,13 @@ final class RegistryDiscovery implements AutoCloseable {
       String reason = "";
       for (RegistryChannels.Endpoint endpoint : channels.all()) {
         try {
-          R answer =
+          R response =
               call.make(
                   KVGrpc.newBlockingStub(endpoint.channel())
                       .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(login(endpoint)))
                       .withDeadlineAfter(registry.requestNanos(), TimeUnit.NANOSECONDS));
           failures = 0;
-          return answer;
+          return response;
         } catch (StatusRuntimeException e) {
           reason = endpoint.name() + ": " + describe(e);
         }

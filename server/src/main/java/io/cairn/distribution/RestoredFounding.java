@@ -77,11 +77,12 @@ final class RestoredFounding implements ClusterFounding {
   }
 
   @Override
-  public void placeLog(Path dataDir, Disk disk, Path folder) throws ToolException {
+  public void placeLog(Path dataDir, Disk disk, Path directory) throws ToolException {
     try {
-      new LogDirectory(dataDir, disk).prepare(Optional.of(folder));
+      new LogDirectory(dataDir, disk).prepare(Optional.of(directory));
     } catch (IOException e) {
-      throw new ToolException("cannot use --wal-dir=" + folder + ": " + FileFailure.describe(e), e);
+      throw new ToolException(
+          "cannot use --wal-dir=" + directory + ": " + FileFailure.describe(e), e);
     } catch (StartException e) {
       throw new ToolException(e.getMessage(), e);
     }

@@ -356,7 +356,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     }
     if (!closed) {
       closed = true;
-      Status.Code code = codeOfUnanswered();
+      Status.Code code = codeWithoutResponse();
       metrics.ended(code, begunNanos);
       endTrace(code);
       release();
@@ -366,9 +366,9 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
       check.end();
     }
     // The transport holds no more memory for the call, not even an unread response.
-    ResponseMemoryLimiter.Account answer = account;
-    if (answer != null) {
-      answer.end();
+    ResponseMemoryLimiter.Account response = account;
+    if (response != null) {
+      response.end();
     }
   }
 
@@ -376,7 +376,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    * The status code of a call that its client has abandoned. The code matters because operators are
    * alerted by many exceeded deadlines, but not by many cancellations.
    */
-  private Status.Code codeOfUnanswered() {
+  private Status.Code codeWithoutResponse() {
     return call instanceof CallDeadlines.Timed timed && timed.remainingNanos() < DEADLINE_NANOS
         ? Status.Code.DEADLINE_EXCEEDED
         : Status.Code.CANCELLED;

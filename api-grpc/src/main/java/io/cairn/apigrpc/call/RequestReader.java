@@ -98,7 +98,7 @@ public final class RequestReader {
     isClosed = true;
     held.clear();
     charge(0);
-    leavePlace();
+    releaseSlot();
     stopChecking();
   }
 
@@ -134,7 +134,7 @@ public final class RequestReader {
         } else if (place != null) {
           stopChecking();
         }
-        leavePlace();
+        releaseSlot();
       }
       boolean isAdmitted = place != null && !held.isEmpty() && place.isTaken();
       charge(isAdmitted ? 0 : held.capacity());
@@ -276,7 +276,7 @@ public final class RequestReader {
     }
   }
 
-  private void leavePlace() {
+  private void releaseSlot() {
     if (place != null && !isPlaceHeld) {
       place.giveBack();
     }

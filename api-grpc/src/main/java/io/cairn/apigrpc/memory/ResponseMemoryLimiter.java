@@ -53,7 +53,7 @@ public final class ResponseMemoryLimiter {
   static final int WAITING_MAX = 1024;
 
   /** A single response may take this multiple of the budget if it is the only one. */
-  private static final int ALONE_FACTOR = 2;
+  private static final int SOLE_RESPONSE_FACTOR = 2;
 
   private static final long WAIT_SECONDS = 10;
 
@@ -132,7 +132,7 @@ public final class ResponseMemoryLimiter {
         if (ended) {
           return false;
         }
-        if (used + bytes > (alone ? ALONE_FACTOR * capacity : capacity)) {
+        if (used + bytes > (alone ? SOLE_RESPONSE_FACTOR * capacity : capacity)) {
           shortages++;
           return false;
         }
@@ -170,10 +170,10 @@ public final class ResponseMemoryLimiter {
     public CompletionStage<Void> await(long bytesMin) {
       giveBackAll();
       // A read that ran out of memory would usually do so again after only a small increase.
-      long wanted = Math.min(2 * bytesMin, ALONE_FACTOR * capacity);
+      long wanted = Math.min(2 * bytesMin, SOLE_RESPONSE_FACTOR * capacity);
       Waiting line = new Waiting(this, wanted, true);
       synchronized (ResponseMemoryLimiter.this) {
-        if (bytesMin > ALONE_FACTOR * capacity) {
+        if (bytesMin > SOLE_RESPONSE_FACTOR * capacity) {
           line.outcome.completeExceptionally(exhausted());
         } else {
           enter(line);
@@ -216,7 +216,7 @@ public final class ResponseMemoryLimiter {
         if (taken > 0) {
           add(missing);
           claim.outcome.complete(null);
-        } else if (missing > ALONE_FACTOR * capacity) {
+        } else if (missing > SOLE_RESPONSE_FACTOR * capacity) {
           claim.outcome.completeExceptionally(exhausted());
         } else {
           enter(claim);
@@ -307,7 +307,7 @@ public final class ResponseMemoryLimiter {
   }
 
   private boolean fits(long bytes) {
-    return used + Math.max(1, bytes) <= (used == 0 ? ALONE_FACTOR * capacity : capacity);
+    return used + Math.max(1, bytes) <= (used == 0 ? SOLE_RESPONSE_FACTOR * capacity : capacity);
   }
 
   private static void give(Waiting next) {

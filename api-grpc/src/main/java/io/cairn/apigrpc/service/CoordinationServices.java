@@ -97,8 +97,8 @@ final class CoordinationServices {
     };
   }
 
-  private static <T> CompletionStage<T> unknown(CompletionStage<T> answer) {
-    return answer.exceptionallyCompose(failure -> {
+  private static <T> CompletionStage<T> unknown(CompletionStage<T> result) {
+    return result.exceptionallyCompose(failure -> {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       return CompletableFuture.failedFuture(
           cause instanceof StoreException refusal

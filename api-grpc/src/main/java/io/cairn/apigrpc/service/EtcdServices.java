@@ -52,7 +52,7 @@ public final class EtcdServices {
 
   private static ServerServiceDefinition kv(KvService kv, CallEnvironment environment) {
     return new ServiceBuilder("etcdserverpb.KV", environment)
-        .unary("Range", KvRequests::range, kv::rangeOfAnyLength, Replies::rangeAnswer)
+        .unary("Range", KvRequests::range, kv::rangeOfAnyLength, Replies::anyRangeResponse)
         .unary("Put", KvRequests::put, kv::put, Replies::put)
         .unary("DeleteRange", KvRequests::delete, kv::delete, Replies::delete)
         .unary(

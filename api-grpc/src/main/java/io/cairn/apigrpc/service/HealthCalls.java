@@ -104,10 +104,10 @@ final class HealthCalls {
       }
       var _ =
           statusOfServer(cluster, caller)
-              .whenComplete((status, refusal) -> loop.execute(() -> answer(name, refusal)));
+              .whenComplete((status, refusal) -> loop.execute(() -> respond(name, refusal)));
     }
 
-    private void answer(String name, @Nullable Throwable refusal) {
+    private void respond(String name, @Nullable Throwable refusal) {
       if (isClosed()) {
         return;
       }

@@ -28,7 +28,7 @@ final class KeepAliveCall extends EventLoopCall
   private final LeaseService.@Nullable Renewals renewals;
 
   /** Written by the thread that completes the renewal, before the call goes through the queue. */
-  private LeaseService.@Nullable KeptAlive deliveredAnswer;
+  private LeaseService.@Nullable KeptAlive deliveredResponse;
 
   private @Nullable Throwable deliveredRefusal;
 
@@ -77,8 +77,8 @@ final class KeepAliveCall extends EventLoopCall
   }
 
   @Override
-  public void accept(LeaseService.@Nullable KeptAlive answer, @Nullable Throwable refusal) {
-    deliveredAnswer = answer;
+  public void accept(LeaseService.@Nullable KeptAlive response, @Nullable Throwable refusal) {
+    deliveredResponse = response;
     deliveredRefusal = refusal;
     loop.add(this);
   }
@@ -105,16 +105,16 @@ final class KeepAliveCall extends EventLoopCall
 
   @Override
   public void takeDelivery() {
-    LeaseService.KeptAlive answer = deliveredAnswer;
+    LeaseService.KeptAlive response = deliveredResponse;
     Throwable refusal = deliveredRefusal;
-    deliveredAnswer = null;
+    deliveredResponse = null;
     renewing = false;
     if (isClosed()) {
       return;
     }
     if (refusal != null) {
       fail(refusal);
-    } else if (answer != null && send(LeaseMessages.keptAlive(answer))) {
+    } else if (response != null && send(LeaseMessages.keptAlive(response))) {
       readNext = true;
       if (endOfRequests) {
         closeOk();

@@ -79,7 +79,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
   private @Nullable Reply large;
 
   /** A response that is sent in parts. */
-  private @Nullable LongAnswer inParts;
+  private @Nullable StreamedResponse inParts;
 
   UnaryCall(
       UnaryMethod<Q, R> method,
@@ -108,7 +108,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
     }
   }
 
-  private void giveBackPlace() {
+  private void releaseSlot() {
     RequestMemoryLimiter.Place mine = place;
     if (mine != null) {
       mine.giveBack();
@@ -141,12 +141,12 @@ final class UnaryCall<Q, R> extends EventLoopCall
       return;
     }
     TracedRequest followed = traced;
-    CompletionStage<? extends R> answer =
+    CompletionStage<? extends R> response =
         followed == null
             ? method.invocation().invoke(caller, question)
             : followed.serve(question, () -> method.invocation().invoke(caller, question));
     request = null; // The store has its own copy of the data that it still needs.
-    if (answer instanceof CompletableFuture<? extends R> future && future.isDone()) {
+    if (response instanceof CompletableFuture<? extends R> future && future.isDone()) {
       // This reads a completed result without allocating a lambda. Most reads take this path.
       if (future.state() == CompletableFuture.State.SUCCESS) {
         result = future.resultNow();
@@ -160,16 +160,16 @@ final class UnaryCall<Q, R> extends EventLoopCall
         charge = memory().newLastingCharge();
         charge.add(PENDING_BYTES + requestBytes);
       }
-      var _ = answer.whenComplete(this);
+      var _ = response.whenComplete(this);
     }
   }
 
   /** Receives the store's result, on any thread. */
   @Override
-  public void accept(@Nullable R answer, @Nullable Throwable refusal) {
-    result = answer;
+  public void accept(@Nullable R response, @Nullable Throwable refusal) {
+    result = response;
     failure = refusal;
-    giveBackPlace();
+    releaseSlot();
     loop.add(this);
   }
 
@@ -188,11 +188,11 @@ final class UnaryCall<Q, R> extends EventLoopCall
       fail(refusal);
       return;
     }
-    R answer = result;
+    R response = result;
     result = null;
-    if (answer instanceof LongRangeResult range) {
+    if (response instanceof LongRangeResult range) {
       if (call instanceof PartedResponseClient client) {
-        new GatewayLongAnswer(this, client, range).send();
+        new GatewayStreamedResponse(this, client, range).send();
         return;
       }
       if (!(call instanceof GrpcStream stream)) {
@@ -200,14 +200,14 @@ final class UnaryCall<Q, R> extends EventLoopCall
         fail(new StoreException(new Reason.ResponsesExhausted()));
         return;
       }
-      LongAnswer parts = new LongAnswer(this, stream, range);
+      StreamedResponse parts = new StreamedResponse(this, stream, range);
       inParts = parts;
       parts.send();
       return;
     }
     // A void result is null; the encoder of such a method ignores it.
     @SuppressWarnings({"NullAway", "NullableWarning"})
-    Reply reply = method.encoder().encode(answer);
+    Reply reply = method.encoder().encode(response);
     if (reply.size() <= ResponseMemoryLimiter.SMALL_BYTES) {
       finish(reply);
       return;
@@ -217,14 +217,14 @@ final class UnaryCall<Q, R> extends EventLoopCall
       finishLarge(reply);
     } else {
       large = reply;
-      var _ = room.whenComplete((there, none) -> loop.execute(() -> run(() -> goOn(none))));
+      var _ = room.whenComplete((there, none) -> loop.execute(() -> run(() -> resume(none))));
     }
   }
 
   /**
    * Continues after the wait for memory; {@code none} is the failure, or null if it was granted.
    */
-  private void goOn(@Nullable Throwable none) {
+  private void resume(@Nullable Throwable none) {
     Reply reply = large;
     large = null;
     if (reply == null || isClosed()) {
@@ -259,13 +259,13 @@ final class UnaryCall<Q, R> extends EventLoopCall
   @Override
   public void release() {
     // The store learns through Caller.Call that the client no longer waits.
-    LongAnswer parts = inParts;
+    StreamedResponse parts = inParts;
     if (parts != null) {
       parts.release();
     }
     if (!asked) {
       closeCharge();
-      giveBackPlace();
+      releaseSlot();
     }
   }
 }

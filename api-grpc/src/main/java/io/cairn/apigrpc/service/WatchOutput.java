@@ -29,7 +29,7 @@ final class WatchOutput {
     CompletionStage<List<Bytes>> readAgain();
 
     /** Continues writing when the stream accepts more output. */
-    void goOn();
+    void resume();
 
     /** Counts a message of this size when sending begins. */
     void countSent(long bytes);
@@ -154,7 +154,7 @@ final class WatchOutput {
     limiter.addPiece(-bytes);
     writing = false;
     if (taken) { // If the piece was not sent, the stream and the call have ended.
-      source.goOn();
+      source.resume();
     }
   }
 
@@ -177,7 +177,7 @@ final class WatchOutput {
       // Compaction has removed the events, or previous values that are part of them.
       broken = true;
     }
-    source.goOn();
+    source.resume();
   }
 
   /**

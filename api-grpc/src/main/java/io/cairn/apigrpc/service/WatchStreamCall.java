@@ -45,7 +45,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   /** Opens the stream; false if the store refuses it, which ends the call. */
   final boolean open(WatchService watch) {
     try {
-      stream = watch.open(caller, this::goOn);
+      stream = watch.open(caller, this::resume);
     } catch (StoreException e) {
       fail(e);
       return false;
@@ -66,7 +66,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   }
 
   /** Makes the loop run the call. Any thread. */
-  public final void goOn() {
+  public final void resume() {
     if (!queued.get() && queued.compareAndSet(false, true)) {
       loop.add(this);
     }
@@ -75,7 +75,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   @Override
   public final void drain() {
     draining = true;
-    goOn();
+    resume();
   }
 
   @Override

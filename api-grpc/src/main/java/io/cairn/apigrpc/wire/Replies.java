@@ -41,8 +41,8 @@ public final class Replies {
   }
 
   /** Writes a {@code RangeResponse} that is complete in memory. */
-  public static Reply rangeAnswer(RangeAnswer answer) {
-    return switch (answer) {
+  public static Reply anyRangeResponse(RangeAnswer response) {
+    return switch (response) {
       case RangeResult gathered -> range(gathered);
       case LongRangeResult _ ->
           throw new IllegalArgumentException("this response must be written in parts");
@@ -50,9 +50,9 @@ public final class Replies {
   }
 
   /** Writes the fields before the key-values of a {@code RangeResponse}. */
-  public static Reply rangeHead(RangeAnswer answer) {
+  public static Reply rangeHead(RangeAnswer response) {
     Reply out = new Reply(SMALL);
-    header(out, answer.header());
+    header(out, response.header());
     return out;
   }
 
@@ -64,15 +64,15 @@ public final class Replies {
   }
 
   /** Writes the fields after the key-values of a {@code RangeResponse}. */
-  public static Reply rangeTail(RangeAnswer answer) {
+  public static Reply rangeTail(RangeAnswer response) {
     Reply out = new Reply(SMALL);
-    putTail(out, answer);
+    putTail(out, response);
     return out;
   }
 
-  private static void putTail(Reply out, RangeAnswer answer) {
-    out.varint(0x20, answer.count());
-    out.bool(0x18, answer.more());
+  private static void putTail(Reply out, RangeAnswer response) {
+    out.varint(0x20, response.count());
+    out.bool(0x18, response.more());
   }
 
   /** Writes a {@code RangeStreamResponse}; only the last part of a stream has a header. */

@@ -53,9 +53,9 @@ public final class ApiDescription {
 
   private void add(String path, Gateway.Route route) {
     String service = route.method().substring(0, route.method().indexOf('/'));
-    JsonObject answer = schema(route.response().getDescriptorForType());
+    JsonObject response = schema(route.response().getDescriptorForType());
     if (route.isStream()) {
-      answer = object("type", "object", "properties", object("result", answer));
+      response = object("type", "object", "properties", object("result", response));
     }
     paths.add(
         path,
@@ -75,7 +75,7 @@ public final class ApiDescription {
                         "description",
                         route.isStream() ? "A stream of results, one a line" : "The result",
                         "content",
-                        json(answer)),
+                        json(response)),
                     "default",
                     object("$ref", "#/components/responses/Error")))));
   }

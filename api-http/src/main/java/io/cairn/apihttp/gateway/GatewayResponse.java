@@ -154,7 +154,7 @@ final class GatewayResponse {
   /** Called when the client accepts more output. */
   void writable() {
     writeUnlessBusy();
-    tellIfReady();
+    notifyIfReady();
   }
 
   /** Frees the messages that have not been sent. */
@@ -190,7 +190,7 @@ final class GatewayResponse {
       if (pieces == PIECES_PER_TURN) {
         response.execute(() -> {
           write();
-          tellIfReady();
+          notifyIfReady();
         });
         return;
       }
@@ -206,7 +206,7 @@ final class GatewayResponse {
     }
   }
 
-  private void tellIfReady() {
+  private void notifyIfReady() {
     if (!isWriting && isReady()) {
       whenReady.run();
     }

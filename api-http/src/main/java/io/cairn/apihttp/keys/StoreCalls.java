@@ -45,7 +45,7 @@ final class StoreCalls {
   private final Set<Call<?>> running = new LinkedHashSet<>();
 
   /** Calls whose results may still be in memory, as a part of the response. */
-  private final List<Call<?>> answered = new ArrayList<>();
+  private final List<Call<?>> responded = new ArrayList<>();
 
   private boolean completed;
 
@@ -90,8 +90,8 @@ final class StoreCalls {
   /** Called when the response has been written, so that no result is in memory any more. */
   void complete() {
     completed = true;
-    answered.forEach(call -> call.listener.onComplete());
-    answered.clear();
+    responded.forEach(call -> call.listener.onComplete());
+    responded.clear();
   }
 
   /** Cancels the calls in flight after the client has disconnected. */
@@ -106,14 +106,14 @@ final class StoreCalls {
     private final T prototype;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private Listener<Bytes> listener = new Listener<>() {};
-    private T answer;
+    private T reply;
     private @Nullable ApiError tooLarge;
     private boolean cancelled;
 
     private Call(ServerMethodDefinition<Bytes, Reply> definition, T prototype) {
       this.definition = definition;
       this.prototype = prototype;
-      this.answer = prototype;
+      this.reply = prototype;
     }
 
     private void start(Bytes request, Metadata metadata) {
@@ -147,7 +147,7 @@ final class StoreCalls {
       try {
         @SuppressWarnings("unchecked") // A message's parser makes messages of its own type.
         T parsed = (T) prototype.getParserForType().parseFrom(message.toByteArray());
-        answer = parsed;
+        reply = parsed;
       } catch (InvalidProtocolBufferException e) {
         throw new IllegalStateException("the store sent a malformed response", e);
       }
@@ -159,12 +159,12 @@ final class StoreCalls {
         if (completed) {
           listener.onComplete();
         } else {
-          answered.add(this);
+          responded.add(this);
         }
         if (tooLarge != null) {
           result.completeExceptionally(new ApiError.Failure(tooLarge));
         } else if (status.isOk()) {
-          result.complete(answer);
+          result.complete(reply);
         } else {
           result.completeExceptionally(new ApiError.Failure(ApiError.of(status)));
         }

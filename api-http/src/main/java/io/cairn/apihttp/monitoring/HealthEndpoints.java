@@ -197,7 +197,7 @@ public final class HealthEndpoints {
   }
 
   private void respond(@Nullable String reason, HttpResponder response) {
-    metrics.answered(reason == null);
+    metrics.countResponse(reason == null);
     String body =
         "{\"health\":\"%s\",\"reason\":%s}"
             .formatted(reason == null, ResponseJson.quoted(reason == null ? "" : reason, true));
@@ -245,8 +245,8 @@ public final class HealthEndpoints {
   }
 
   private static <T> CompletionStage<@Nullable String> passes(
-      CompletionStage<T> answer, Function<T, @Nullable String> judge) {
-    return answer.handle(
+      CompletionStage<T> future, Function<T, @Nullable String> judge) {
+    return future.handle(
         (result, failure) -> failure == null ? judge.apply(result) : textOf(failure));
   }
 

@@ -33,7 +33,7 @@ final class HealthMetrics implements MetricSource {
   }
 
   /** Counts a response of {@code /health}. */
-  void answered(boolean isHealthy) {
+  void countResponse(boolean isHealthy) {
     (isHealthy ? healthy : unhealthy).increment();
   }
 

@@ -47,7 +47,7 @@ public final class MetricsEndpoint implements MetricSource {
   private final LazyLane lane;
   private final EventLog log;
   private final HealthMetrics health = new HealthMetrics();
-  private final LongAdder answered = new LongAdder();
+  private final LongAdder responded = new LongAdder();
   private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
 
   public MetricsEndpoint(MetricRegistry registry, Scheduler scheduler, EventLog log) {
@@ -66,7 +66,7 @@ public final class MetricsEndpoint implements MetricSource {
   @Override
   public void collect(MetricSink sink) {
     sink.counter("promhttp_metric_handler_requests_total", "Scrapes, by HTTP status code.")
-        .add(answered.sum(), "code", "200");
+        .add(responded.sum(), "code", "200");
     sink.gauge("promhttp_metric_handler_requests_in_flight", "Scrapes in flight.")
         .add(SCRAPES_MAX - scrapes.availablePermits());
   }
@@ -94,7 +94,7 @@ public final class MetricsEndpoint implements MetricSource {
 
   private byte[] page(boolean isStarting, boolean gzip) {
     byte[] text = collect(isStarting).getBytes(UTF_8);
-    answered.increment();
+    responded.increment();
     return gzip ? compressed(text) : text;
   }
 

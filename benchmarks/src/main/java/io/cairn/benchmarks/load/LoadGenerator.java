@@ -133,7 +133,7 @@ public final class LoadGenerator implements AutoCloseable {
    *
    * @throws IOException when a connection breaks
    */
-  public LoadResult runBeside(
+  public LoadResult runConcurrently(
       double warmSeconds, double secondsMax, Supplier<? extends Future<?>> event)
       throws IOException {
     fill();

@@ -309,7 +309,7 @@ final class ExchangeLoop {
           "the batch after index %d in %s is damaged (%s); check the database, and restore the store from a backup or from another member"
               .formatted(delivery.held(), journal.location(), damaged.getMessage()));
     }
-    reads.answer(confirmed.index());
+    reads.complete(confirmed.index());
     if (response.receipt().sequence() == sequence) {
       hintOthers(applied.configuration(), confirmed.index());
     }

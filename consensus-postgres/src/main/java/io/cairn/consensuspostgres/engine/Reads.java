@@ -29,7 +29,7 @@ final class Reads {
     arrived.clear();
   }
 
-  void answer(long index) {
+  void complete(long index) {
     while (!covered.isEmpty()) {
       covered.removeFirst().index().complete(index);
     }

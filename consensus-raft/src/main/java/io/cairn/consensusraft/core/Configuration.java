@@ -92,7 +92,7 @@ public final class Configuration {
   }
 
   /** Whether {@code id} is the only member, so that there are no peers to send to. */
-  public boolean isAlone(long id) {
+  public boolean isSoleMember(long id) {
     return members.size() == 1 && members.getFirst().id == id;
   }
 

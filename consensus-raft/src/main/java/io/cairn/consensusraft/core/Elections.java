@@ -35,7 +35,7 @@ final class Elections {
   }
 
   /** A sole voter campaigns at once: it has no leader to wait for and no votes to collect. */
-  void campaignIfAlone() {
+  void campaignIfSoleVoter() {
     if (state.role instanceof Follower
         && state.configuration.isSoleVoter(state.self)
         && !state.changeUnapplied()) {

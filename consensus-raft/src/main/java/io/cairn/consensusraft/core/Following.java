@@ -90,7 +90,7 @@ final class Following {
     if (state.role instanceof Follower
         && state.leader != 0
         && state.accepted < state.verified
-        && lastWithRoom(state.verified) > state.accepted) {
+        && lastAcknowledgeable(state.verified) > state.accepted) {
       accept(state.leader, state.verified);
     }
   }
@@ -103,7 +103,7 @@ final class Following {
    * no delay at the start of a term: a new leader can neither commit nor serve reads until a quorum
    * has its first entry, however large the backlog is.
    */
-  private long lastWithRoom(long verified) {
+  private long lastAcknowledgeable(long verified) {
     boolean delays = state.applied < state.commit && state.termStarted();
     long bytesMax = delays ? state.settings.unappliedBytesMax() : Long.MAX_VALUE;
     return state.log.acknowledge(verified, bytesMax);
@@ -143,7 +143,7 @@ final class Following {
   }
 
   private void accept(long leader, long verified) {
-    long match = lastWithRoom(verified);
+    long match = lastAcknowledgeable(verified);
     state.verified = Math.max(state.verified, verified);
     state.accepted = Math.max(state.accepted, match);
     state.out.sendDurably(new Message.AppendAccepted(state.header(leader), match));

@@ -66,7 +66,7 @@ public final class RaftCore {
     for (Input input : inputs) {
       take(input);
     }
-    elections.campaignIfAlone();
+    elections.campaignIfSoleVoter();
     if (state.role instanceof Leader leader) {
       replication.advanceCommit(leader);
     }
@@ -124,7 +124,7 @@ public final class RaftCore {
       return;
     }
     if (header.term() < state.term) {
-      answerOldTerm(message);
+      rejectOldTerm(message);
       return;
     }
     if (header.term() > state.term) {
@@ -197,7 +197,7 @@ public final class RaftCore {
    * with the newest log, and each campaign raises its term by only one. If the other terms grew as
    * fast, the cluster would never elect a leader.
    */
-  private void answerOldTerm(Message message) {
+  private void rejectOldTerm(Message message) {
     long from = message.header().from();
     switch (message) {
       case Message.AppendRequest _,
@@ -253,8 +253,8 @@ public final class RaftCore {
 
   /** Bounds the applied entries that stay in memory for followers that lack them. */
   private void forgetApplied() {
-    boolean alone = state.configuration.isAlone(state.self);
-    int window = alone ? 0 : state.settings.windowBytesMax();
+    boolean isSole = state.configuration.isSoleMember(state.self);
+    int window = isSole ? 0 : state.settings.windowBytesMax();
     state.log.trim(state.applied, window);
     // Entries that all followers hold are of no further use, except that a few of them help the
     // next leader.
@@ -279,7 +279,7 @@ public final class RaftCore {
     // An entry must be durable here as well as committed, so that this member finds it again after
     // a crash.
     long to = Math.min(state.commit, state.durability.durable());
-    boolean keepsWindow = !state.configuration.isAlone(state.self);
+    boolean keepsWindow = !state.configuration.isSoleMember(state.self);
     while (state.handedOut < to
         && state.applyingBytes <= state.settings.applyBytesMax()
         && isInMemory(state.handedOut + 1)

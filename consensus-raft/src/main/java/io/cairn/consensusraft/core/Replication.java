@@ -389,10 +389,10 @@ final class Replication {
    */
   private boolean isStalled(Leader leader) {
     boolean lacksCommitted = state.applied < state.commit;
-    boolean isStuck = lacksCommitted && leader.lacksBehind == state.applied;
+    boolean isStuck = lacksCommitted && leader.appliedAtLastCheck == state.applied;
     leader.checksWithoutProgress =
         isStuck ? Math.min(leader.checksWithoutProgress + 1, STALL_TIMEOUTS) : 0;
-    leader.lacksBehind = lacksCommitted ? state.applied : -1;
+    leader.appliedAtLastCheck = lacksCommitted ? state.applied : -1;
     return leader.checksWithoutProgress == STALL_TIMEOUTS;
   }
 

@@ -99,7 +99,7 @@ sealed interface Role {
     /**
      * The applied index at the latest check, if it was below the commit index then; otherwise -1.
      */
-    long lacksBehind = -1;
+    long appliedAtLastCheck = -1;
 
     /** The number of consecutive checks in which the applied index has not advanced. */
     int checksWithoutProgress;
@@ -131,7 +131,7 @@ sealed interface Role {
       copy.transferElapsed = transferElapsed;
       copy.heartbeatElapsed = heartbeatElapsed;
       copy.pendingBytes = pendingBytes;
-      copy.lacksBehind = lacksBehind;
+      copy.appliedAtLastCheck = appliedAtLastCheck;
       copy.checksWithoutProgress = checksWithoutProgress;
       return copy;
     }
@@ -147,7 +147,7 @@ sealed interface Role {
           .add(transferTo == 0 ? 0 : transferElapsed)
           .add(heartbeatElapsed)
           .add(pendingBytes)
-          .add(lacksBehind)
+          .add(appliedAtLastCheck)
           .add(checksWithoutProgress);
       followers.forEach(progress -> progress.addTo(print));
     }

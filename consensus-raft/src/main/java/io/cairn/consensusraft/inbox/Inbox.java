@@ -189,14 +189,14 @@ public final class Inbox {
    * Called when the lane has processed the items that it took. It is scheduled again if more have
    * arrived.
    *
-   * @param nowPatient the kinds of events that need not wake the lane
+   * @param policy the kinds of events that need not wake the lane
    */
-  public void drained(WakeUpPolicy nowPatient) {
+  public void drained(WakeUpPolicy policy) {
     boolean more = false;
     synchronized (lock) {
-      wakeUpPolicy = nowPatient;
+      wakeUpPolicy = policy;
       for (Kind kind : present) {
-        more |= !nowPatient.defers(kind);
+        more |= !policy.defers(kind);
       }
       scheduled = more;
     }

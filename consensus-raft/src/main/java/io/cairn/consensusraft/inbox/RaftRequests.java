@@ -22,13 +22,13 @@ public sealed interface RaftRequests {
   }
 
   /** A request for a read index. */
-  record Read(CompletableFuture<Long> answer) implements RaftRequests {}
+  record Read(CompletableFuture<Long> future) implements RaftRequests {}
 
   /** A request to transfer leadership to a member. */
-  record Transfer(long to, CompletableFuture<Void> answer) implements RaftRequests {}
+  record Transfer(long to, CompletableFuture<Void> future) implements RaftRequests {}
 
   /** A request to stop. */
-  record Stop(CompletableFuture<Void> answer) implements RaftRequests {}
+  record Stop(CompletableFuture<Void> future) implements RaftRequests {}
 
   /** Another lane has finished work that has no result for the core. */
   record WorkDone() implements RaftRequests {}

@@ -126,7 +126,7 @@ public final class LogCompactor {
     Configuration inForce = core.configuration();
     long may = Math.min(machine.durableIndex(), core.applied());
     long should = may;
-    if (!inForce.isAlone(core.self())) {
+    if (!inForce.isSoleMember(core.self())) {
       should = Math.min(should, core.applied() - kept.entries);
       for (Configuration.Member member : inForce.members()) {
         long match = core.matchOf(member.id());

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The pending transfer of leadership, if any. */
 @OnLane("raft")
 final class LeadershipTransfer {
-  private record Pending(long to, long deadline, CompletableFuture<Void> answer) {}
+  private record Pending(long to, long deadline, CompletableFuture<Void> future) {}
 
   private final RaftCore core;
   private final long timeoutNanos;
@@ -32,19 +32,19 @@ final class LeadershipTransfer {
    */
   boolean begin(RaftRequests.Transfer asked, long now) {
     if (core.role().kind() != RoleKind.LEADER) {
-      refuse(asked.answer(), "this member is not the leader");
+      refuse(asked.future(), "this member is not the leader");
       return false;
     }
     if (!core.configuration().isVoter(asked.to())) {
-      refuse(asked.answer(), "member " + Long.toHexString(asked.to()) + " is not a voter");
+      refuse(asked.future(), "member " + Long.toHexString(asked.to()) + " is not a voter");
       return false;
     }
     if (asked.to() == core.self()) {
-      asked.answer().complete(null);
+      asked.future().complete(null);
       return false;
     }
     giveUp();
-    pending = new Pending(asked.to(), now + timeoutNanos, asked.answer());
+    pending = new Pending(asked.to(), now + timeoutNanos, asked.future());
     return true;
   }
 
@@ -53,7 +53,7 @@ final class LeadershipTransfer {
    *
    * @return that voter, or 0 if this member does not lead or no voter can take over
    */
-  long beginToStop(long now) {
+  long transferBeforeStop(long now) {
     if (core.role().kind() != RoleKind.LEADER) {
       return 0;
     }
@@ -74,7 +74,7 @@ final class LeadershipTransfer {
     Pending transfer = pending;
     if (transfer != null && leader == transfer.to) {
       pending = null;
-      transfer.answer.complete(null);
+      transfer.future.complete(null);
     }
   }
 
@@ -89,14 +89,14 @@ final class LeadershipTransfer {
     Pending transfer = pending;
     if (transfer != null) {
       pending = null;
-      transfer.answer.completeExceptionally(
+      transfer.future.completeExceptionally(
           new ConsensusException(
               ConsensusException.Kind.TIMED_OUT, "the leadership transfer timed out"));
     }
   }
 
-  private static void refuse(CompletableFuture<Void> answer, String reason) {
-    answer.completeExceptionally(
+  private static void refuse(CompletableFuture<Void> future, String reason) {
+    future.completeExceptionally(
         new ConsensusException(ConsensusException.Kind.TRANSFER_REFUSED, reason));
   }
 }

@@ -293,9 +293,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   @Override
   public CompletionStage<Long> readIndex() {
-    CompletableFuture<Long> answer = new CompletableFuture<>();
-    ask(new RaftRequests.Read(answer), answer);
-    return answer;
+    CompletableFuture<Long> future = new CompletableFuture<>();
+    ask(new RaftRequests.Read(future), future);
+    return future;
   }
 
   @Override
@@ -309,9 +309,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   @Override
   public CompletionStage<Void> transferLeadership(long member) {
-    CompletableFuture<Void> answer = new CompletableFuture<>();
-    ask(new RaftRequests.Transfer(member, answer), answer);
-    return answer;
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    ask(new RaftRequests.Transfer(member, future), future);
+    return future;
   }
 
   @Override
@@ -349,9 +349,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
     }
   }
 
-  private void ask(RaftRequests request, CompletableFuture<?> answer) {
+  private void ask(RaftRequests request, CompletableFuture<?> future) {
     if (!inbox.offer(request)) {
-      answer.completeExceptionally(
+      future.completeExceptionally(
           new ConsensusException(ConsensusException.Kind.STOPPED, "the member has stopped"));
     }
   }

@@ -222,12 +222,12 @@ final class RaftLoop {
    * stops, everything wakes the lane.
    */
   private void rest() {
-    boolean isPatient = stopping == null;
+    boolean mayDefer = stopping == null;
     inbox.drained(
         new Inbox.WakeUpPolicy(
-            isPatient && !core.awaitsApplied(),
-            isPatient && proposalBatcher.isOn(),
-            isPatient && core.awaitsReadIndex()));
+            mayDefer && !core.awaitsApplied(),
+            mayDefer && proposalBatcher.isOn(),
+            mayDefer && core.awaitsReadIndex()));
   }
 
   /** Called when a heartbeat interval has passed. */
@@ -316,7 +316,7 @@ final class RaftLoop {
         if (group.isEmpty()) {
           inputs.add(new Input.ReadIndex(group));
         }
-        group.add(read.answer());
+        group.add(read.future());
       }
       case RaftRequests.Transfer asked -> {
         if (leadershipTransfer.begin(asked, time.nanos())) {
@@ -324,8 +324,8 @@ final class RaftLoop {
         }
       }
       case RaftRequests.Stop stop -> {
-        stopping = stop.answer();
-        long successor = leadershipTransfer.beginToStop(time.nanos());
+        stopping = stop.future();
+        long successor = leadershipTransfer.transferBeforeStop(time.nanos());
         if (successor != 0) {
           inputs.add(new Input.Transfer(successor));
         }
@@ -418,7 +418,7 @@ final class RaftLoop {
     }
     for (Effects.ReadReady read : effects.reads()) {
       ReadWaiters.Group group = (ReadWaiters.Group) read.origin();
-      reads.answer(group, read.index());
+      reads.complete(group, read.index());
     }
     if (!closing) { // A stopping member leaves stored entries for its next run to apply.
       for (Effects.Page page : effects.pages()) {
@@ -479,8 +479,8 @@ final class RaftLoop {
   }
 
   private void stopIfDone() {
-    CompletableFuture<Void> answer = stopping;
-    if (answer == null || stopped || leadershipTransfer.holdsStop(time.nanos())) {
+    CompletableFuture<Void> future = stopping;
+    if (future == null || stopped || leadershipTransfer.holdsStop(time.nanos())) {
       return;
     }
     closing = true;
@@ -500,7 +500,7 @@ final class RaftLoop {
         logPipeline.finish(() -> {
           log.seal(commit);
           log.close();
-          answer.complete(null);
+          future.complete(null);
         }));
   }
 }

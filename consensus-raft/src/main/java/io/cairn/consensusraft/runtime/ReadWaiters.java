@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadWaiters {
   /** Callers that share one request. */
   static final class Group {
-    private final List<CompletableFuture<Long>> answers = new ArrayList<>();
+    private final List<CompletableFuture<Long>> futures = new ArrayList<>();
     private final long deadline;
     private boolean done;
 
@@ -27,12 +27,12 @@ final class ReadWaiters {
       this.deadline = deadline;
     }
 
-    void add(CompletableFuture<Long> answer) {
-      answers.add(answer);
+    void add(CompletableFuture<Long> future) {
+      futures.add(future);
     }
 
     boolean isEmpty() {
-      return answers.isEmpty();
+      return futures.isEmpty();
     }
   }
 
@@ -60,10 +60,10 @@ final class ReadWaiters {
     open = null;
   }
 
-  void answer(Group group, long index) {
+  void complete(Group group, long index) {
     if (!group.done) {
       group.done = true;
-      group.answers.forEach(answer -> answer.complete(index));
+      group.futures.forEach(future -> future.complete(index));
     }
     forgetDone();
   }
@@ -71,12 +71,12 @@ final class ReadWaiters {
   void fail(Group group, ConsensusException.Kind kind, String message) {
     if (!group.done) {
       group.done = true;
-      failed.add(group.answers.size());
+      failed.add(group.futures.size());
       if (kind == ConsensusException.Kind.TIMED_OUT) {
-        timedOut.add(group.answers.size());
+        timedOut.add(group.futures.size());
       }
-      group.answers.forEach(
-          answer -> answer.completeExceptionally(new ConsensusException(kind, message)));
+      group.futures.forEach(
+          future -> future.completeExceptionally(new ConsensusException(kind, message)));
     }
     forgetDone();
   }

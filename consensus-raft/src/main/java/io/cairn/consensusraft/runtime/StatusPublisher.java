@@ -25,7 +25,7 @@ final class StatusPublisher {
    * The last commit index while there were other members. They may have responded to clients for
    * entries up to this index.
    */
-  private long answeredByOthers;
+  private long commitWithOtherVoters;
 
   /** The published configuration, in the forms of the core and of the SPI. */
   private Configuration published;
@@ -122,9 +122,9 @@ final class StatusPublisher {
   }
 
   private void updateReadable(RoleView role) {
-    boolean alone = core.configuration().isAlone(core.self());
-    if (!alone) {
-      answeredByOthers = role.commit();
+    boolean isSole = core.configuration().isSoleMember(core.self());
+    if (!isSole) {
+      commitWithOtherVoters = role.commit();
     }
     if (!role.ready()) {
       readableFrom = Consensus.NO_INDEX;
@@ -138,7 +138,7 @@ final class StatusPublisher {
       // the result, so its published state is new enough. Another member, however, a learner or one
       // that has just been removed, may have responded for an entry that is committed but not
       // applied here yet.
-      readable = alone && core.applied() >= answeredByOthers ? core.applied() : role.commit();
+      readable = isSole && core.applied() >= commitWithOtherVoters ? core.applied() : role.commit();
     }
   }
 }

@@ -70,8 +70,8 @@ final class OutgoingTransfer {
 
   /** Whether the next part has to wait until the receiver has acknowledged some. */
   boolean isFull() {
-    return unacknowledged.size() >= SnapshotSender.UNANSWERED_MAX
-        || unacknowledgedBytes >= Scale.bytes(SnapshotSender.UNANSWERED_BYTES_MAX);
+    return unacknowledged.size() >= SnapshotSender.UNACKNOWLEDGED_MAX
+        || unacknowledgedBytes >= Scale.bytes(SnapshotSender.UNACKNOWLEDGED_BYTES_MAX);
   }
 
   /** The frames to send again after a timeout. */

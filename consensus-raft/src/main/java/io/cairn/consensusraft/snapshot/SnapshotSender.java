@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outgoing snapshots: at most {@link #SENDING_MAX}, each with at most {@link #UNANSWERED_MAX}
- * parts in flight, together at the rate of {@link TransferThrottle}. If the state grows about as
- * fast as it is sent, the snapshot is sent at full speed.
+ * The outgoing snapshots: at most {@link #SENDING_MAX}, each with at most {@link
+ * #UNACKNOWLEDGED_MAX} parts in flight, together at the rate of {@link TransferThrottle}. If the
+ * state grows about as fast as it is sent, the snapshot is sent at full speed.
  *
  * <p>A transfer begins with the receiver's request for a position; then each acknowledgement makes
  * room for further parts. Unacknowledged parts are sent again, and a receiver that has vanished is
@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 @OnLane("snapshot")
 final class SnapshotSender {
   static final int SENDING_MAX = 2;
-  static final int UNANSWERED_MAX = 16;
+  static final int UNACKNOWLEDGED_MAX = 16;
 
   /**
    * The maximum unacknowledged bytes. Only parts with large values reach it: each part holds at
    * least one record, and the network's queues drop frames beyond their limit.
    */
-  static final long UNANSWERED_BYTES_MAX = 8 << 20;
+  static final long UNACKNOWLEDGED_BYTES_MAX = 8 << 20;
 
   private static final long SECOND = 1_000_000_000;
   private static final long RETRY_NANOS = 2 * SECOND;

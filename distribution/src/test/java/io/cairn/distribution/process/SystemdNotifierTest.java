@@ -44,7 +44,7 @@ final class SystemdNotifierTest {
     String path = folder.resolve("notify").toString();
     daemon.bind(new DomainSocketAddress(path));
 
-    SystemdNotifier.tellReady(path, log);
+    SystemdNotifier.notifyReady(path, log);
 
     assertThat(received()).isEqualTo("READY=1");
     assertThat(written.toString(UTF_8))
@@ -56,15 +56,15 @@ final class SystemdNotifierTest {
     String name = "cairn-init-daemon-test-" + ProcessHandle.current().pid();
     daemon.bind(new DomainSocketAddress('\0' + name));
 
-    SystemdNotifier.tellReady("@" + name, log);
+    SystemdNotifier.notifyReady("@" + name, log);
 
     assertThat(received()).isEqualTo("READY=1");
   }
 
   @Test
   void withoutASocketNothingIsSent() {
-    SystemdNotifier.tellReady(null, log);
-    SystemdNotifier.tellReady("", log);
+    SystemdNotifier.notifyReady(null, log);
+    SystemdNotifier.notifyReady("", log);
 
     assertThat(written.toString(UTF_8)).isEmpty();
   }
@@ -73,8 +73,8 @@ final class SystemdNotifierTest {
   void aSocketThatCannotBeReachedIsAnErrorInTheLog() throws IOException {
     Path gone = folder.resolve("gone");
 
-    SystemdNotifier.tellReady(gone.toString(), log);
-    SystemdNotifier.tellReady("vsock:2:1", log);
+    SystemdNotifier.notifyReady(gone.toString(), log);
+    SystemdNotifier.notifyReady("vsock:2:1", log);
 
     assertThat(Files.exists(gone)).isFalse();
     assertThat(written.toString(UTF_8).lines().filter(line -> line.contains("\"error\"")))
@@ -88,7 +88,7 @@ final class SystemdNotifierTest {
     daemon.bind(new DomainSocketAddress(path.toString()));
     fillQueueOf(path);
 
-    SystemdNotifier.tellReady(path.toString(), log);
+    SystemdNotifier.notifyReady(path.toString(), log);
 
     assertThat(written.toString(UTF_8))
         .contains("failed to notify systemd for readiness", "the socket's queue is full")

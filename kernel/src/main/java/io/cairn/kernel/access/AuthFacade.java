@@ -176,11 +176,11 @@ public final class AuthFacade implements AuthService {
     @Nullable Reason of(Identity identity, AccessDirectory users);
   }
 
-  private interface Answer {
+  private interface Responder {
     AuthResult of(AccessDirectory users, ResponseHeader header);
   }
 
-  private CompletableFuture<AuthResult> read(Caller caller, Check check, Answer answer) {
+  private CompletableFuture<AuthResult> read(Caller caller, Check check, Responder responder) {
     return StoreFutures.then(
         context.barrier().pass(caller.call()),
         state ->
@@ -193,7 +193,7 @@ public final class AuthFacade implements AuthService {
                       Reason refusal = users.enabled() ? check.of(identity, users) : null;
                       return refusal != null
                           ? StoreFutures.refused(refusal)
-                          : CompletableFuture.completedFuture(answer.of(users, header()));
+                          : CompletableFuture.completedFuture(responder.of(users, header()));
                     }));
   }
 

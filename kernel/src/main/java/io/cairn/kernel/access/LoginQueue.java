@@ -50,7 +50,7 @@ final class LoginQueue {
    */
   <R> CompletableFuture<R> run(
       Caller caller, long requestBytes, Supplier<CompletableFuture<R>> login) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
+    CompletableFuture<R> result = new CompletableFuture<>();
     long charged = LOGIN_BYTES + requestBytes;
     synchronized (this) {
       if (!waiting.isEmpty() && bytes + charged > bytesMax) {
@@ -58,19 +58,19 @@ final class LoginQueue {
       }
       bytes += charged;
       waiting.add(() -> {
-        var _ = answer.whenComplete((_, _) -> ended(charged));
+        var _ = result.whenComplete((_, _) -> ended(charged));
         StoreFutures.run(
-            answer,
+            result,
             () ->
                 StoreFutures.relay(
                     caller.call().ended()
                         ? StoreFutures.refused(new Reason.RequestCanceled())
                         : login.get(),
-                    answer));
+                    result));
       });
     }
     startNext();
-    return answer;
+    return result;
   }
 
   private void ended(long charged) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.admission;
 
-import io.cairn.kernel.peer.PeerAnswer;
-import io.cairn.kernel.peer.PeerAnswer.MemoryLimits;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.peer.PeerResponse.MemoryLimits;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.environment.ThreadSafe;
@@ -82,12 +82,12 @@ final class ClusterLimits {
       var _ =
           calls
               .ask(member, new PeerRequest.MemoryLimits(), INTERVAL_NANOS)
-              .thenAcceptAsync(answer -> record(member, answer), context.background()::execute);
+              .thenAcceptAsync(response -> record(member, response), context.background()::execute);
     }
   }
 
-  private void record(long member, PeerAnswer answer) {
-    if (answer instanceof MemoryLimits limits) {
+  private void record(long member, PeerResponse response) {
+    if (response instanceof MemoryLimits limits) {
       known.put(member, limits);
       publish();
     }

@@ -5,8 +5,8 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.admission.ClusterLimits.Limit;
 import io.cairn.kernel.index.KeyIndex;
-import io.cairn.kernel.peer.PeerAnswer.MemoryLimits;
 import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerResponse.MemoryLimits;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StateView;

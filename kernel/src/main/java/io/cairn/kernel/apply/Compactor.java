@@ -247,8 +247,8 @@ public final class Compactor {
     if (state == null) {
       throw new IllegalStateException("a compaction was requested before the compactor started");
     }
-    boolean alone = isAlone(state, awaited ? FREED_PER_PAUSE_MIN_AWAITED : FREED_PER_PAUSE_MIN);
-    if (!alone && allowance <= 0) {
+    boolean idle = isIdle(state, awaited ? FREED_PER_PAUSE_MIN_AWAITED : FREED_PER_PAUSE_MIN);
+    if (!idle && allowance <= 0) {
       pauseThenPiece();
       return;
     }
@@ -273,7 +273,7 @@ public final class Compactor {
       begunNanos = metrics.begun();
       compaction = current;
     }
-    int piecesLeft = awaited && !alone ? PIECES_PER_TURN_AWAITED : 1;
+    int piecesLeft = awaited && !idle ? PIECES_PER_TURN_AWAITED : 1;
     boolean more;
     do {
       long before = current.dropped();
@@ -291,7 +291,7 @@ public final class Compactor {
       var _ = flush.flush().thenRun(() -> lane.execute(() -> finished(done, begun)));
     } else if (flush.queuedOperations() > QUEUED_MAX) {
       var _ = flush.flush().thenRun(() -> lane.execute(this::piece));
-    } else if (alone) {
+    } else if (idle) {
       lane.execute(this::piece);
     } else {
       pauseThenPiece();
@@ -303,15 +303,15 @@ public final class Compactor {
    * the number of records that may be freed. A single pause without writes proves little, because
    * on a busy machine the writers may just be waiting for a CPU.
    */
-  private boolean isAlone(ReplicatedState state, long freedMin) {
+  private boolean isIdle(ReplicatedState state, long freedMin) {
     long revision = state.revision();
     long written = Math.max(0, revision - revisionSeen);
     revisionSeen = revision;
     quietPauses = written > 0 ? 0 : quietPauses + 1;
-    boolean alone = quietPauses > QUIET_PAUSES;
+    boolean idle = quietPauses > QUIET_PAUSES;
     allowance =
-        alone ? 0 : Math.min(Scale.count(PIECE), allowance + Math.max(freedMin, written * 5 / 4));
-    return alone;
+        idle ? 0 : Math.min(Scale.count(PIECE), allowance + Math.max(freedMin, written * 5 / 4));
+    return idle;
   }
 
   private void pauseThenPiece() {

@@ -56,12 +56,12 @@ public final class Compares {
       // Almost every transaction has such a comparison of a single key, which needs no cursor.
       KeyRecord key = index.get(compare.range().key(), IndexReader.LATEST);
       return key == null
-          ? holdsForNothing(compare)
+          ? holdsForMissingKey(compare)
           : holdsForNumber(compare, key.createRevision(), key.modRevision(), key.version(), 0);
     }
     IndexCursor keys = index.scan(compare.range(), IndexReader.LATEST);
     if (!keys.next()) {
-      return holdsForNothing(compare);
+      return holdsForMissingKey(compare);
     }
     if (compare.target() == Compare.Target.VALUE) {
       return holdsForValues(compare, keys);
@@ -79,7 +79,7 @@ public final class Compares {
    * Evaluates a comparison for a missing key. A comparison of the value fails; the key's revisions,
    * version and lease count as 0.
    */
-  private static boolean holdsForNothing(Compare compare) {
+  private static boolean holdsForMissingKey(Compare compare) {
     return switch (compare.target()) {
       case VALUE -> false;
       case VERSION, CREATE, MOD, LEASE ->

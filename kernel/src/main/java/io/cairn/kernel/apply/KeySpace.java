@@ -152,12 +152,12 @@ public final class KeySpace {
   /**
    * Begins an entry.
    *
-   * @param answer the memory for its response, null if no client waits for it
+   * @param responseRoom the memory for its response, null if no client waits for it
    */
-  void begin(@Nullable AnswerRoom answer) {
+  void begin(@Nullable AnswerRoom responseRoom) {
     InvariantViolation.check(
         nextSub == 0, "the previous entry is complete before the next one begins");
-    room = answer;
+    room = responseRoom;
     complete = true;
     unchargedBytes = 0;
   }
@@ -238,11 +238,11 @@ public final class KeySpace {
     recent.appendPut(
         key, record.createRevision(), record.modRevision(), sub, record.version(), value, lease);
     makeRoom();
-    return new PutResult(header, put.prevKv() ? answered(previous) : null);
+    return new PutResult(header, put.prevKv() ? retainedForClient(previous) : null);
   }
 
   /** Returns the record if a client waits for it and there is memory for it, otherwise null. */
-  private @Nullable Bytes answered(@Nullable Bytes record) {
+  private @Nullable Bytes retainedForClient(@Nullable Bytes record) {
     AnswerRoom within = room;
     if (record == null || within == null) {
       return null;

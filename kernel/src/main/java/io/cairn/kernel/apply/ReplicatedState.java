@@ -14,8 +14,8 @@ import io.cairn.kernel.peer.ProposalTraces;
 import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.MemberStatus;
-import io.cairn.kernel.request.PendingAnswer;
 import io.cairn.kernel.request.PendingCommand;
+import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.state.AppliedCompaction;
 import io.cairn.kernel.state.ChangeJournal;
 import io.cairn.kernel.state.EngineFlusher;
@@ -171,8 +171,8 @@ public final class ReplicatedState implements StateMachine {
     }
     statePublisher.release();
     for (CommittedEntry entry : entries) {
-      if (entry.proposal() instanceof PendingAnswer<?> pending) {
-        pending.answer();
+      if (entry.proposal() instanceof PendingResult<?> pending) {
+        pending.deliver();
       }
     }
   }
@@ -187,13 +187,13 @@ public final class ReplicatedState implements StateMachine {
       publish();
     }
     statePublisher.release();
-    if (entry.proposal() instanceof PendingAnswer<?> pending) {
+    if (entry.proposal() instanceof PendingResult<?> pending) {
       if (refusal != null) {
         pending.refuse(new StoreException(refusal));
       } else {
         pending.succeed(registries.members().membership());
       }
-      pending.answer();
+      pending.deliver();
     }
     return refusal == null;
   }

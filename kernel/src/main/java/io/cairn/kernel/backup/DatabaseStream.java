@@ -65,9 +65,9 @@ public final class DatabaseStream implements BackupStream {
 
   @Override
   public CompletionStage<Chunk> next() {
-    CompletableFuture<Chunk> answer = new CompletableFuture<>();
-    lane.execute(() -> pull(answer));
-    return answer;
+    CompletableFuture<Chunk> result = new CompletableFuture<>();
+    lane.execute(() -> pull(result));
+    return result;
   }
 
   @Override
@@ -75,29 +75,29 @@ public final class DatabaseStream implements BackupStream {
     lane.execute(this::end);
   }
 
-  private void pull(CompletableFuture<Chunk> answer) {
+  private void pull(CompletableFuture<Chunk> result) {
     if (ended) {
-      answer.completeExceptionally(new StoreException(new Reason.CallCanceled()));
+      result.completeExceptionally(new StoreException(new Reason.CallCanceled()));
       return;
     }
     try {
       work();
     } catch (RuntimeException | Error e) {
       end();
-      answer.completeExceptionally(failures.apply(e));
+      result.completeExceptionally(failures.apply(e));
       return;
     }
     Bytes chunk = chunks.poll();
     if (chunk != null) {
       sent += chunk.length();
-      answer.complete(new Chunk(writer.fileBytes() - sent, chunk, false));
+      result.complete(new Chunk(writer.fileBytes() - sent, chunk, false));
     } else if (writer.isFinished()) {
       InvariantViolation.check(sent == writer.fileBytes(), "a backup has the announced length");
       end();
       log.info("successfully sent database snapshot to client", field("total-bytes", sent));
-      answer.complete(new Chunk(0, chunks.digest(), true));
+      result.complete(new Chunk(0, chunks.digest(), true));
     } else {
-      lane.execute(() -> pull(answer));
+      lane.execute(() -> pull(result));
     }
   }
 

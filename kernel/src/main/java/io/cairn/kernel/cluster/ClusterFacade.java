@@ -2,9 +2,9 @@
 package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.peer.LeaderForwarder;
-import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
@@ -146,12 +146,12 @@ public final class ClusterFacade implements ClusterService {
   }
 
   /** Serves a request that another member forwards to this member, the leader. */
-  public CompletionStage<PeerAnswer> answer(PeerRequest.Promote request) {
+  public CompletionStage<PeerResponse> serve(PeerRequest.Promote request) {
     return leads()
         ? promoteHere(Caller.LOCAL, request.member())
             .thenApply(
-                done -> new PeerAnswer.Promoted(context.statePublisher().state().appliedIndex()))
-        : CompletableFuture.completedFuture(new PeerAnswer.NotNow());
+                done -> new PeerResponse.Promoted(context.statePublisher().state().appliedIndex()))
+        : CompletableFuture.completedFuture(new PeerResponse.NotNow());
   }
 
   private boolean leads() {
@@ -169,8 +169,8 @@ public final class ClusterFacade implements ClusterService {
     }
 
     @Override
-    public void here(CompletableFuture<Members> answer, Runnable again) {
-      StoreFutures.relay(promoteHere(caller, id), answer);
+    public void locally(CompletableFuture<Members> result, Runnable again) {
+      StoreFutures.relay(promoteHere(caller, id), result);
     }
 
     @Override
@@ -179,11 +179,11 @@ public final class ClusterFacade implements ClusterService {
     }
 
     @Override
-    public CompletableFuture<Members> elsewhere(PeerAnswer answer) {
-      if (answer instanceof PeerAnswer.Promoted(long index)) {
+    public CompletableFuture<Members> fromLeader(PeerResponse result) {
+      if (result instanceof PeerResponse.Promoted(long index)) {
         return StoreFutures.then(applied(index, timeoutNanos), ready -> done(members.membership()));
       }
-      throw new IllegalArgumentException("unexpected response to a promotion: " + answer);
+      throw new IllegalArgumentException("unexpected response to a promotion: " + result);
     }
   }
 
@@ -249,20 +249,20 @@ public final class ClusterFacade implements ClusterService {
    * the leader is new. A refused change had no effect, so retrying is safe.
    */
   private CompletableFuture<Membership> propose(Caller caller, MemberChange change) {
-    CompletableFuture<Membership> answer = new CompletableFuture<>();
-    propose(caller, change, answer, context.time().nanos() + timeoutNanos);
-    return answer;
+    CompletableFuture<Membership> result = new CompletableFuture<>();
+    propose(caller, change, result, context.time().nanos() + timeoutNanos);
+    return result;
   }
 
   private void propose(
-      Caller caller, MemberChange change, CompletableFuture<Membership> answer, long untilNanos) {
+      Caller caller, MemberChange change, CompletableFuture<Membership> result, long untilNanos) {
     var _ =
         context
             .proposer()
             .proposeChange(change.encode(), Membership.class)
             .whenComplete((membership, failure) -> {
               if (failure == null) {
-                answer.complete(membership);
+                result.complete(membership);
                 return;
               }
               StoreException refusal = StoreFutures.unwrapped(failure);
@@ -274,9 +274,9 @@ public final class ClusterFacade implements ClusterService {
                     .after(
                         LeaderForwarder.PAUSE_MILLIS * NANOS_PER_MILLI,
                         context.background(),
-                        () -> propose(caller, change, answer, untilNanos));
+                        () -> propose(caller, change, result, untilNanos));
               } else {
-                answer.completeExceptionally(refusal);
+                result.completeExceptionally(refusal);
               }
             });
   }

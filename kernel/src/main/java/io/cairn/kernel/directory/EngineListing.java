@@ -18,7 +18,7 @@ final class EngineListing {
   static final String MIGRATING = ".migrating";
 
   /** The suffix of the directory itself. */
-  static final String FOLDER = "";
+  static final String DIRECTORY = "";
 
   private static final String CURRENT = MemberDirectory.MEMBER + "/CURRENT";
   private static final String PREFIX = "engine-";
@@ -83,13 +83,13 @@ final class EngineListing {
 
   /** Creates the directory of an engine and returns its path. */
   String make(long number) throws IOException {
-    disk.createDirectories(folder(number));
+    disk.createDirectories(directory(number));
     sync();
-    return folder(number);
+    return directory(number);
   }
 
-  void removeFolder(long number) throws IOException {
-    remove(folder(number));
+  void removeDirectory(long number) throws IOException {
+    remove(directory(number));
     sync();
   }
 
@@ -97,9 +97,9 @@ final class EngineListing {
   void removeUnfinished(long current) throws IOException {
     List<Long> kept = new ArrayList<>(list(COMPLETE));
     kept.addAll(list(MIGRATING));
-    for (long number : list(FOLDER)) {
+    for (long number : list(DIRECTORY)) {
       if (number > current && !kept.contains(number)) {
-        removeFolder(number);
+        removeDirectory(number);
       }
     }
   }
@@ -108,10 +108,10 @@ final class EngineListing {
   void discardMigrated(long current) throws IOException {
     for (long number : list(MIGRATING)) {
       if (number > current) {
-        removeFolder(number);
+        removeDirectory(number);
       }
       // Remove the marker last, so that a directory of the wrong backend never exists without it.
-      disk.remove(folder(number) + MIGRATING);
+      disk.remove(directory(number) + MIGRATING);
     }
   }
 
@@ -127,7 +127,7 @@ final class EngineListing {
     disk.remove(path);
   }
 
-  static String folder(long number) {
+  static String directory(long number) {
     return MemberDirectory.MEMBER + "/" + PREFIX + number;
   }
 

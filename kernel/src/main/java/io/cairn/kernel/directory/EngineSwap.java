@@ -60,7 +60,7 @@ public final class EngineSwap {
 
   /** The directory of the engine in use. */
   public String current() throws IOException {
-    return EngineListing.folder(listing.readCurrent().number());
+    return EngineListing.directory(listing.readCurrent().number());
   }
 
   /**
@@ -78,7 +78,7 @@ public final class EngineSwap {
     }
     discard();
     next = current + 1;
-    SmallFile.replace(disk, EngineListing.folder(next) + EngineListing.MIGRATING, "");
+    SmallFile.replace(disk, EngineListing.directory(next) + EngineListing.MIGRATING, "");
     return listing.make(next);
   }
 
@@ -86,9 +86,9 @@ public final class EngineSwap {
   public void discard() throws IOException {
     long current = listing.readCurrent().number();
     listing.discardMigrated(current);
-    for (long number : listing.list(EngineListing.FOLDER)) {
+    for (long number : listing.list(EngineListing.DIRECTORY)) {
       if (number != current) {
-        listing.removeFolder(number);
+        listing.removeDirectory(number);
       }
     }
     next = NONE;
@@ -101,7 +101,7 @@ public final class EngineSwap {
   public void complete(String backend) throws IOException {
     InvariantViolation.check(next != NONE, "a swap has begun before it is completed");
     // The engine has synced its own files; this sync is a cheap precaution.
-    disk.syncDirectory(EngineListing.folder(next));
+    disk.syncDirectory(EngineListing.directory(next));
     EngineListing.Current exchanged = new EngineListing.Current(next, backend);
     listing.replaceCurrent(exchanged);
     finish(exchanged);
@@ -110,9 +110,9 @@ public final class EngineSwap {
   private void finish(EngineListing.Current current) throws IOException {
     directory.settleBackend();
     next = NONE;
-    for (long number : listing.list(EngineListing.FOLDER)) {
+    for (long number : listing.list(EngineListing.DIRECTORY)) {
       if (number != current.number()) {
-        listing.removeFolder(number);
+        listing.removeDirectory(number);
       }
     }
     listing.discardMigrated(current.number());

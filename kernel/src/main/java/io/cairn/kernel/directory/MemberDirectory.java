@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  *   <tr><td>{@code FORMAT}</td><td>the identity of the member; read before anything else, rewritten at each start</td></tr>
  *   <tr><td>{@code CURRENT}</td><td>the name of the engine's directory in use; during an {@link EngineSwap} also its backend, which then overrides the one in FORMAT</td></tr>
  *   <tr><td>{@code engine-<n>}</td><td>a storage engine's files</td></tr>
- *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see {@link EngineFolders}</td></tr>
+ *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see {@link EngineDirectories}</td></tr>
  *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see {@link EngineSwap}</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
  *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see {@link NewDirectory}</td></tr>

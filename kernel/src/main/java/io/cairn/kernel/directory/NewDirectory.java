@@ -44,7 +44,7 @@ public final class NewDirectory {
    * durable.
    */
   public void complete(MemberIdentity identity) throws IOException {
-    disk.syncDirectory(EngineListing.folder(MemberDirectory.FIRST_ENGINE));
+    disk.syncDirectory(EngineListing.directory(MemberDirectory.FIRST_ENGINE));
     directory.completeRestored(identity);
     disk.remove(MARK);
     disk.syncDirectory(MemberDirectory.MEMBER);

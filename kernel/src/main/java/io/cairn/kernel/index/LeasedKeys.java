@@ -98,8 +98,8 @@ final class LeasedKeys {
       int leaf = descend(entry);
       int i = find(leaf, entry);
       // The keys are adjacent in the tree, so the rows after the first are the next keys.
-      int behind = Page.count(slab.memory(leaf), PageSlab.base(leaf)) - i;
-      int rows = Math.min(behind, keys.size() - taken);
+      int rowsAfter = Page.count(slab.memory(leaf), PageSlab.base(leaf)) - i;
+      int rows = Math.min(rowsAfter, keys.size() - taken);
       editor.remove(i, i + rows);
       taken += rows;
     }

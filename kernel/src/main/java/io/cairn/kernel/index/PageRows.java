@@ -112,8 +112,8 @@ final class PageRows {
   }
 
   void remove(int i) {
-    int behind = count - i - 1;
-    shift(i + 1, i, behind);
+    int rowsAfter = count - i - 1;
+    shift(i + 1, i, rowsAfter);
     count--;
   }
 

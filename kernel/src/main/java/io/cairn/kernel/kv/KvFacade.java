@@ -254,7 +254,7 @@ public final class KvFacade implements KvService {
    */
   private CompletableFuture<HeaderResult> whenFreed(
       CompletableFuture<HeaderResult> compacted, long revision) {
-    CompletableFuture<HeaderResult> answer = new CompletableFuture<>();
+    CompletableFuture<HeaderResult> future = new CompletableFuture<>();
     var _ =
         compacted.whenComplete((result, failure) -> {
           CompletableFuture<Void> freed =
@@ -263,9 +263,9 @@ public final class KvFacade implements KvService {
                   : StoreFutures.unwrapped(failure).reason() instanceof Reason.Compacted
                       ? compactor.whenIdle()
                       : CompletableFuture.completedFuture(null);
-          var _ = freed.thenRun(() -> StoreFutures.relay(compacted, answer));
+          var _ = freed.thenRun(() -> StoreFutures.relay(compacted, future));
         });
-    return answer;
+    return future;
   }
 
   /** Proposes a write if the key index has memory for it. */
@@ -320,9 +320,7 @@ public final class KvFacade implements KvService {
 
   private CompletableFuture<RangeAnswer> readLongRange(Caller caller, RangeRequest request) {
     CompletableFuture<RangeAnswer> inMemory = reads.tryShort(reading(request)::run);
-    return inMemory != null
-        ? inMemory
-        : new LongRange(reads, caller, request, memberStatus).answer();
+    return inMemory != null ? inMemory : new LongRange(reads, caller, request, memberStatus).read();
   }
 
   private CompletableFuture<RangeStream> openStream(

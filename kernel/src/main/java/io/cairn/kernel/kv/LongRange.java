@@ -49,7 +49,7 @@ final class LongRange implements LongRangeResult {
   private final RangeRequest request;
   private final MemberStatus memberStatus;
   private final AnswerRoom room;
-  private final CompletableFuture<RangeAnswer> answer = new CompletableFuture<>();
+  private final CompletableFuture<RangeAnswer> result = new CompletableFuture<>();
 
   // All fields below are handed from one part to the next: only one part is read at a time.
 
@@ -90,9 +90,9 @@ final class LongRange implements LongRangeResult {
   }
 
   /** Reads the range, or measures it. */
-  CompletableFuture<RangeAnswer> answer() {
+  CompletableFuture<RangeAnswer> read() {
     readNext();
-    return answer;
+    return result;
   }
 
   private void readNext() {
@@ -150,7 +150,7 @@ final class LongRange implements LongRangeResult {
           .whenComplete((there, refusal) -> {
             if (refusal != null) {
               close();
-              answer.completeExceptionally(refusal);
+              result.completeExceptionally(refusal);
             } else {
               proceed();
             }
@@ -159,7 +159,7 @@ final class LongRange implements LongRangeResult {
       proceed();
     } else {
       close();
-      answer.complete(new RangeResult(header(), all, more(), count));
+      result.complete(new RangeResult(header(), all, more(), count));
     }
   }
 
@@ -190,7 +190,7 @@ final class LongRange implements LongRangeResult {
     // The range has been measured. From now on the transport requests the parts.
     place = request.range().key();
     left = request.limit() > 0 ? Math.min(request.limit(), count) : count;
-    answer.complete(this);
+    result.complete(this);
   }
 
   private void failed(StoreException failure) {
@@ -198,7 +198,7 @@ final class LongRange implements LongRangeResult {
     close();
     boolean overtaken = failure.reason() instanceof Reason.Compacted && request.revision() <= 0;
     if (!overtaken || attempt == ATTEMPTS) {
-      answer.completeExceptionally(failure);
+      result.completeExceptionally(failure);
       return;
     }
     attempt++;

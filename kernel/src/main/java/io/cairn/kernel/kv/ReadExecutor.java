@@ -97,9 +97,9 @@ final class ReadExecutor {
     if (done != null) {
       return done;
     }
-    CompletableFuture<R> answer = new CompletableFuture<>();
-    lanes.next().execute(() -> runOnLane(caller, read, answer));
-    return answer;
+    CompletableFuture<R> future = new CompletableFuture<>();
+    lanes.next().execute(() -> runOnLane(caller, read, future));
+    return future;
   }
 
   /**
@@ -150,46 +150,46 @@ final class ReadExecutor {
             part = read.run(view, new Anywhere(caller, false));
           } catch (StoreException refusal) {
             failure = refusal;
-          } catch (RuntimeException | Error mistake) {
-            failure = report(mistake);
+          } catch (RuntimeException | Error bug) {
+            failure = report(bug);
           }
           try {
             taker.take(part, failure);
-          } catch (RuntimeException | Error mistake) {
-            taker.take(null, report(mistake));
+          } catch (RuntimeException | Error bug) {
+            taker.take(null, report(bug));
           }
         });
   }
 
   /** The read needs more memory than is free. This exception never leaves the class. */
-  private static final class NoRoom extends RuntimeException {
+  private static final class MemoryUnavailable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The memory that the read needs at least. */
     private final long bytes;
 
-    NoRoom(long bytes) {
+    MemoryUnavailable(long bytes) {
       super(null, null, false, false);
       this.bytes = bytes;
     }
   }
 
-  private <R> void runOnLane(Caller caller, Read<R> read, CompletableFuture<R> answer) {
+  private <R> void runOnLane(Caller caller, Read<R> read, CompletableFuture<R> future) {
     try {
-      answer.complete(attempt(caller, read));
-    } catch (NoRoom more) {
+      future.complete(attempt(caller, read));
+    } catch (MemoryUnavailable more) {
       CompletionStage<Void> room = caller.call().room().await(more.bytes);
       room.whenComplete((there, refusal) -> {
         if (refusal != null) {
-          answer.completeExceptionally(StoreFutures.unwrapped(refusal));
+          future.completeExceptionally(StoreFutures.unwrapped(refusal));
         } else {
-          lanes.next().execute(() -> runOnLane(caller, read, answer));
+          lanes.next().execute(() -> runOnLane(caller, read, future));
         }
       });
     } catch (StoreException refusal) {
-      answer.completeExceptionally(refusal);
-    } catch (RuntimeException | Error mistake) {
-      answer.completeExceptionally(report(mistake));
+      future.completeExceptionally(refusal);
+    } catch (RuntimeException | Error bug) {
+      future.completeExceptionally(report(bug));
     }
   }
 
@@ -211,11 +211,11 @@ final class ReadExecutor {
   }
 
   /** Logs the error, and returns an internal error for the client. */
-  StoreException report(Throwable mistake) {
+  StoreException report(Throwable bug) {
     StringWriter trace = new StringWriter();
-    mistake.printStackTrace(new PrintWriter(trace));
+    bug.printStackTrace(new PrintWriter(trace));
     log.log(Level.ERROR, "a request failed", EventLog.field("stacktrace", trace.toString()));
-    return new StoreException(new Reason.Internal(mistake.toString()));
+    return new StoreException(new Reason.Internal(bug.toString()));
   }
 
   /** Gives up at the first record that is not in memory. */
@@ -299,7 +299,7 @@ final class ReadExecutor {
       int from = 0;
       long missing = bytesMin;
       while (from < count && missing > 0) {
-        goOn();
+        resume();
         int some = Math.min(count - from, size.next(missing));
         @Nullable Bytes[] found = new Bytes[some];
         if (ReadExecutor.this.records.readWithin(
@@ -334,12 +334,12 @@ final class ReadExecutor {
 
     @Override
     public boolean gathered(long bytes) {
-      goOn();
+      resume();
       take(bytes);
       return true;
     }
 
-    private void goOn() {
+    private void resume() {
       if (caller.call().ended()) {
         throw new StoreException(new Reason.CallCanceled());
       }
@@ -352,7 +352,7 @@ final class ReadExecutor {
         return;
       }
       if (!caller.call().room().takeInLine(untaken)) {
-        throw new NoRoom(gathered);
+        throw new MemoryUnavailable(gathered);
       }
       taken += untaken;
     }

@@ -6,9 +6,9 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.peer.LeaderForwarder;
-import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.NoLeaderNotifier;
@@ -209,7 +209,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
       noLeaderNotifier.add(lost);
     }
     // A leader is required only when the stream opens: an election must not end the stream.
-    Caller patient =
+    Caller withoutLeaderRequirement =
         caller.requireLeader()
             ? new Caller(
                 caller.token(), caller.certificateName(), false, caller.viaGateway(), caller.call())
@@ -217,7 +217,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     return new Renewals() {
       @Override
       public CompletionStage<KeptAlive> keepAlive(long id) {
-        return LeaseFacade.this.keepAlive(patient, id);
+        return LeaseFacade.this.keepAlive(withoutLeaderRequirement, id);
       }
 
       @Override
@@ -271,13 +271,13 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
    * Handles a request that another member forwards to this member, the leader, on behalf of a
    * client.
    */
-  public CompletionStage<PeerAnswer> answer(PeerRequest.KeepAlive request) {
-    return renewer.answer(request);
+  public CompletionStage<PeerResponse> serve(PeerRequest.KeepAlive request) {
+    return renewer.serve(request);
   }
 
   /** Handles a forwarded request for the remaining time of a lease. */
-  public CompletionStage<PeerAnswer> answer(PeerRequest.TimeToLive request) {
-    return renewer.answer(request);
+  public CompletionStage<PeerResponse> serve(PeerRequest.TimeToLive request) {
+    return renewer.serve(request);
   }
 
   /** Renews a lease. */
@@ -291,8 +291,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     }
 
     @Override
-    public void here(CompletableFuture<KeptAlive> answer, Runnable again) {
-      renewer.renew(id, revision, answer, again);
+    public void locally(CompletableFuture<KeptAlive> result, Runnable again) {
+      renewer.renew(id, revision, result, again);
     }
 
     @Override
@@ -301,12 +301,12 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<KeptAlive> elsewhere(PeerAnswer answer) {
-      if (answer instanceof PeerAnswer.KeptAlive(long ttl)) {
+    public CompletableFuture<KeptAlive> fromLeader(PeerResponse result) {
+      if (result instanceof PeerResponse.KeptAlive(long ttl)) {
         return CompletableFuture.completedFuture(
             new KeptAlive(memberStatus.header(revision), id, ttl));
       }
-      throw new IllegalArgumentException("unexpected response to a keep-alive: " + answer);
+      throw new IllegalArgumentException("unexpected response to a keep-alive: " + result);
     }
   }
 
@@ -326,8 +326,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     }
 
     @Override
-    public void here(CompletableFuture<TimeToLive> answer, Runnable again) {
-      renewer.timeToLive(id, keys, answer);
+    public void locally(CompletableFuture<TimeToLive> result, Runnable again) {
+      renewer.timeToLive(id, keys, result);
     }
 
     @Override
@@ -336,8 +336,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<TimeToLive> elsewhere(PeerAnswer answer) {
-      if (answer instanceof PeerAnswer.TimeToLive(long ttl, long granted, List<Bytes> _)) {
+    public CompletableFuture<TimeToLive> fromLeader(PeerResponse result) {
+      if (result instanceof PeerResponse.TimeToLive(long ttl, long granted, List<Bytes> _)) {
         return keys
             ? StoreFutures.then(
                 barrier.pass(caller.call()), state -> reads.run(() -> withKeys(ttl, granted)))
@@ -345,7 +345,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
                 new TimeToLive(header(), id, ttl, granted, List.of()));
       }
       throw new IllegalArgumentException(
-          "unexpected response to a time-to-live request: " + answer);
+          "unexpected response to a time-to-live request: " + result);
     }
 
     private CompletableFuture<TimeToLive> withKeys(long ttl, long granted) {

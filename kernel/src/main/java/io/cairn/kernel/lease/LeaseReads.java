@@ -20,10 +20,10 @@ final class LeaseReads {
   }
 
   <R> CompletableFuture<R> run(Supplier<CompletableFuture<R>> read) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
+    CompletableFuture<R> result = new CompletableFuture<>();
     lanes
         .next()
-        .execute(() -> StoreFutures.run(answer, () -> StoreFutures.relay(read.get(), answer)));
-    return answer;
+        .execute(() -> StoreFutures.run(result, () -> StoreFutures.relay(read.get(), result)));
+    return result;
   }
 }

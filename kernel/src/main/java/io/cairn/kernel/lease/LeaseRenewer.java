@@ -4,8 +4,8 @@ package io.cairn.kernel.lease;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseClock.Renewal;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
-import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
@@ -87,7 +87,7 @@ final class LeaseRenewer {
   }
 
   /** Handles a renewal that another member forwards on behalf of a client. */
-  CompletionStage<PeerAnswer> answer(PeerRequest.KeepAlive request) {
+  CompletionStage<PeerResponse> serve(PeerRequest.KeepAlive request) {
     CompletableFuture<KeptAlive> kept = new CompletableFuture<>();
     Runnable notHere = () -> refuse(kept, new Reason.NotLeader());
     if (isKeeping()) {
@@ -95,14 +95,14 @@ final class LeaseRenewer {
     } else {
       notHere.run();
     }
-    return kept.thenApply(renewed -> new PeerAnswer.KeptAlive(renewed.ttlSeconds()));
+    return kept.thenApply(renewed -> new PeerResponse.KeptAlive(renewed.ttlSeconds()));
   }
 
   /**
    * Handles another member's request for the remaining time. That member checks the permission to
    * see the keys.
    */
-  CompletionStage<PeerAnswer> answer(PeerRequest.TimeToLive request) {
+  CompletionStage<PeerResponse> serve(PeerRequest.TimeToLive request) {
     CompletableFuture<TimeToLive> found = new CompletableFuture<>();
     if (isKeeping()) {
       timeToLive(request.lease(), request.keys(), found);
@@ -110,7 +110,7 @@ final class LeaseRenewer {
       refuse(found, new Reason.NotLeader());
     }
     return found.thenApply(left ->
-        new PeerAnswer.TimeToLive(left.ttlSeconds(), left.grantedTtlSeconds(), left.keys()));
+        new PeerResponse.TimeToLive(left.ttlSeconds(), left.grantedTtlSeconds(), left.keys()));
   }
 
   /**
@@ -119,27 +119,27 @@ final class LeaseRenewer {
    * @param revision for the header of the response
    * @param again runs instead of completing the response if this member no longer leads
    */
-  void renew(long id, long revision, CompletableFuture<KeptAlive> answer, Runnable again) {
-    whenConfirmed(answer, again, () -> renew(id, revision, answer, again, false));
+  void renew(long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
+    whenConfirmed(result, again, () -> renew(id, revision, result, again, false));
   }
 
   /** Reports the remaining time of a lease, with its keys if requested. */
-  void timeToLive(long id, boolean withKeys, CompletableFuture<TimeToLive> answer) {
+  void timeToLive(long id, boolean withKeys, CompletableFuture<TimeToLive> result) {
     whenApplied(
-        answer,
+        result,
         state ->
             StoreFutures.relay(
                 withKeys
                     ? reads.run(() -> findTimeToLive(id, true, state))
                     : findTimeToLive(id, false, state),
-                answer));
+                result));
   }
 
   /**
    * Runs {@code action} once a majority has confirmed that this member leads. All requests that
    * wait share one round of heartbeats.
    */
-  private void whenConfirmed(CompletableFuture<KeptAlive> answer, Runnable again, Runnable action) {
+  private void whenConfirmed(CompletableFuture<KeptAlive> result, Runnable again, Runnable action) {
     long term = clock.term();
     if (consensus.tryReadIndex() != Consensus.NO_INDEX && leadsIn(term)) {
       action.run(); // A sole voter needs no confirmation.
@@ -150,14 +150,14 @@ final class LeaseRenewer {
         .whenComplete((index, failure) ->
             lane.execute(() ->
                 StoreFutures.run(
-                    answer,
+                    result,
                     () -> {
                       // A follower gets a read index too, so the index alone does not prove
                       // leadership.
                       if (!leadsIn(term)) {
                         again.run();
                       } else if (failure != null) {
-                        refuse(answer, new Reason.NotPrimaryLessor());
+                        refuse(result, new Reason.NotPrimaryLessor());
                       } else {
                         action.run();
                       }
@@ -176,46 +176,46 @@ final class LeaseRenewer {
   private void renew(
       long id,
       long revision,
-      CompletableFuture<KeptAlive> answer,
+      CompletableFuture<KeptAlive> result,
       Runnable again,
       boolean applied) {
     switch (clock.renew(id)) {
       case Renewal.Renewed(long ttl, boolean checkpointed) -> {
         if (checkpointed) {
-          takeBackCheckpoint(id, revision, ttl, answer);
+          takeBackCheckpoint(id, revision, ttl, result);
         } else {
-          answer.complete(new KeptAlive(memberStatus.header(revision), id, ttl));
+          result.complete(new KeptAlive(memberStatus.header(revision), id, ttl));
         }
       }
       case Renewal.Due(CompletionStage<Renewal> outcome) ->
           outcome.thenAccept(renewal ->
               StoreFutures.run(
-                  answer,
+                  result,
                   () -> {
                     if (renewal instanceof Renewal.Unknown) {
-                      gone(id, revision, answer);
+                      gone(id, revision, result);
                     } else {
                       again.run();
                     }
                   }));
       case Renewal.Unknown _ -> {
         if (applied) {
-          gone(id, revision, answer);
+          gone(id, revision, result);
         } else {
           // The entry that grants the lease may be committed but not yet applied.
-          whenApplied(answer, state -> renew(id, revision, answer, again, true));
+          whenApplied(result, state -> renew(id, revision, result, again, true));
         }
       }
       case Renewal.NotLeading _ -> again.run();
     }
   }
 
-  private void gone(long id, long revision, CompletableFuture<KeptAlive> answer) {
-    answer.complete(new KeptAlive(memberStatus.header(revision), id, 0));
+  private void gone(long id, long revision, CompletableFuture<KeptAlive> result) {
+    result.complete(new KeptAlive(memberStatus.header(revision), id, 0));
   }
 
   private void takeBackCheckpoint(
-      long id, long revision, long ttl, CompletableFuture<KeptAlive> answer) {
+      long id, long revision, long ttl, CompletableFuture<KeptAlive> result) {
     Command.LeaseCheckpoint taking =
         new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(id, 0)));
     // Propose on the lane that proposes checkpoints, because the checkpoint may still be in flight.
@@ -223,9 +223,9 @@ final class LeaseRenewer {
       CompletionStage<HeaderResult> takenBack = context.proposer().propose(taking);
       takenBack.whenComplete((done, failure) -> {
         if (failure != null) {
-          answer.completeExceptionally(failure);
+          result.completeExceptionally(failure);
         } else {
-          answer.complete(new KeptAlive(memberStatus.header(revision), id, ttl));
+          result.complete(new KeptAlive(memberStatus.header(revision), id, ttl));
         }
       });
     });
@@ -279,7 +279,7 @@ final class LeaseRenewer {
    * Runs {@code action} once everything that is committed now has been applied, or refuses after a
    * second.
    */
-  private void whenApplied(CompletableFuture<?> answer, Consumer<State> action) {
+  private void whenApplied(CompletableFuture<?> result, Consumer<State> action) {
     CompletableFuture<@Nullable State> applied = new CompletableFuture<>();
     statePublisher.whenApplied(
         consensus.status().committedIndex(), applied::isDone, applied::complete);
@@ -293,14 +293,14 @@ final class LeaseRenewer {
         timeout.cancel();
       }
       if (state == null) {
-        refuse(answer, new Reason.TimedOut(Reason.TimedOut.Cause.APPLIED_INDEX));
+        refuse(result, new Reason.TimedOut(Reason.TimedOut.Cause.APPLIED_INDEX));
       } else {
-        StoreFutures.run(answer, () -> action.accept(state));
+        StoreFutures.run(result, () -> action.accept(state));
       }
     });
   }
 
-  private static void refuse(CompletableFuture<?> answer, Reason reason) {
-    answer.completeExceptionally(new StoreException(reason));
+  private static void refuse(CompletableFuture<?> result, Reason reason) {
+    result.completeExceptionally(new StoreException(reason));
   }
 }

@@ -53,29 +53,29 @@ final class EngineScans {
 
   /** Runs the scan of {@code opener}; completes on the background lane. */
   <R> CompletableFuture<R> read(Caller.Call call, EngineScan.Opener<R> opener) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
+    CompletableFuture<R> future = new CompletableFuture<>();
     Reason refusal = admit();
     if (refusal != null) {
-      answer.completeExceptionally(new StoreException(refusal));
+      future.completeExceptionally(new StoreException(refusal));
     } else {
-      new Run<>(call, opener, answer).whenFlushed();
+      new Run<>(call, opener, future).whenFlushed();
     }
-    return answer;
+    return future;
   }
 
   /** Opens a backup of the current state; completes on the background lane. */
   CompletableFuture<BackupStream> backup(Caller.Call call) {
-    CompletableFuture<BackupStream> answer = new CompletableFuture<>();
+    CompletableFuture<BackupStream> future = new CompletableFuture<>();
     Reason refusal = admit();
     if (refusal != null) {
-      answer.completeExceptionally(new StoreException(refusal));
+      future.completeExceptionally(new StoreException(refusal));
     } else {
       var _ =
           flushed
               .flush()
-              .whenComplete((done, failure) -> lane.execute(() -> openBackup(call, answer)));
+              .whenComplete((done, failure) -> lane.execute(() -> openBackup(call, future)));
     }
-    return answer;
+    return future;
   }
 
   /**
@@ -127,11 +127,11 @@ final class EngineScans {
     return call.ended() ? new Reason.CallCanceled() : null;
   }
 
-  private void openBackup(Caller.Call call, CompletableFuture<BackupStream> answer) {
+  private void openBackup(Caller.Call call, CompletableFuture<BackupStream> future) {
     Reason end = ends(call);
     if (end != null) {
       release();
-      answer.completeExceptionally(new StoreException(end));
+      future.completeExceptionally(new StoreException(end));
       return;
     }
     StorageView view = null;
@@ -144,7 +144,7 @@ final class EngineScans {
         view.close();
       }
       release();
-      answer.completeExceptionally(failed(e));
+      future.completeExceptionally(failed(e));
       return;
     }
     DatabaseStream stream = new DatabaseStream(view, content, lane, log, this::failed, this::ended);
@@ -156,7 +156,7 @@ final class EngineScans {
       stream.close();
     }
     call.onEnd(stream::close);
-    answer.complete(stream);
+    future.complete(stream);
   }
 
   private void ended(DatabaseStream stream) {
@@ -179,14 +179,14 @@ final class EngineScans {
   private final class Run<R> {
     private final Caller.Call call;
     private final EngineScan.Opener<R> opener;
-    private final CompletableFuture<R> answer;
+    private final CompletableFuture<R> future;
     private @Nullable StorageView view;
     private @Nullable EngineScan<R> read;
 
-    Run(Caller.Call call, EngineScan.Opener<R> opener, CompletableFuture<R> answer) {
+    Run(Caller.Call call, EngineScan.Opener<R> opener, CompletableFuture<R> future) {
       this.call = call;
       this.opener = opener;
-      this.answer = answer;
+      this.future = future;
     }
 
     void whenFlushed() {
@@ -205,7 +205,7 @@ final class EngineScans {
           case Progress.Done<R>(R result) -> {
             close();
             release();
-            answer.complete(result);
+            future.complete(result);
           }
         }
       } catch (StoreException refusal) {
@@ -229,7 +229,7 @@ final class EngineScans {
     private void refuse(StoreException refusal) {
       close();
       release();
-      answer.completeExceptionally(refusal);
+      future.completeExceptionally(refusal);
     }
 
     private void close() {

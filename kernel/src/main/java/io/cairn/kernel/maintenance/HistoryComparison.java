@@ -7,10 +7,10 @@ import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.maintenance.HistoryHash.Outcome;
 import io.cairn.kernel.options.KernelOptions.Comparisons;
-import io.cairn.kernel.peer.PeerAnswer;
-import io.cairn.kernel.peer.PeerAnswer.CompactionHash;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.peer.PeerResponse.CompactionHash;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;
@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
  */
 @ThreadSafe
 public final class HistoryComparison {
-  private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  private static final long RESPONSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   /** The timeout of a comparison in which members read all their data. */
   private static final long CONTENT_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
@@ -84,10 +84,10 @@ public final class HistoryComparison {
   }
 
   /** Serves a request of the leader. */
-  public CompletionStage<PeerAnswer> answer(PeerRequest.CompactionHash question) {
-    Outcome hash = hashes.find(question.revision());
+  public CompletionStage<PeerResponse> serve(PeerRequest.CompactionHash request) {
+    Outcome hash = hashes.find(request.revision());
     return CompletableFuture.completedFuture(
-        hash == null ? new PeerAnswer.NotNow() : toResponse(hash));
+        hash == null ? new PeerResponse.NotNow() : toResponse(hash));
   }
 
   private static CompactionHash toResponse(Outcome hash) {
@@ -108,9 +108,9 @@ public final class HistoryComparison {
   }
 
   private void compare(Outcome own) {
-    PeerRequest question = new PeerRequest.CompactionHash(own.hashRevision());
+    PeerRequest request = new PeerRequest.CompactionHash(own.hashRevision());
     var _ =
-        ask(own, question, ANSWER_NANOS_MAX)
+        ask(own, request, RESPONSE_NANOS_MAX)
             .thenAcceptAsync(
                 hashes -> {
                   boolean differs =
@@ -194,11 +194,11 @@ public final class HistoryComparison {
   }
 
   /** Responds with the hash of all data, once this member has applied that revision. */
-  public CompletionStage<PeerAnswer> answer(PeerRequest.ContentHash question) {
+  public CompletionStage<PeerResponse> serve(PeerRequest.ContentHash request) {
     return context
         .barrier()
         .pass()
-        .thenCompose(_ -> maintenance.hashForComparison(question.revision()))
+        .thenCompose(_ -> maintenance.hashForComparison(request.revision()))
         .thenApply(hash -> new CompactionHash(hash.hash(), hash.compactRevision()));
   }
 
@@ -206,30 +206,30 @@ public final class HistoryComparison {
    * Asks all members for their hash. A member is omitted if it does not respond, does not have the
    * hash, or has a different compact revision.
    */
-  private CompletableFuture<Hashes> ask(Outcome own, PeerRequest question, long timeoutNanos) {
-    Map<Long, CompletableFuture<PeerAnswer>> answers = new TreeMap<>();
+  private CompletableFuture<Hashes> ask(Outcome own, PeerRequest request, long timeoutNanos) {
+    Map<Long, CompletableFuture<PeerResponse>> responses = new TreeMap<>();
     long self = context.options().memberId();
-    answers.put(self, CompletableFuture.completedFuture(toResponse(own)));
+    responses.put(self, CompletableFuture.completedFuture(toResponse(own)));
     for (Member member : members.membership().members()) {
       if (member.id() != self) {
-        answers.put(
+        responses.put(
             member.id(),
             calls
-                .ask(member.id(), question, timeoutNanos)
-                .exceptionally(_ -> new PeerAnswer.NotNow())
+                .ask(member.id(), request, timeoutNanos)
+                .exceptionally(_ -> new PeerResponse.NotNow())
                 .toCompletableFuture());
       }
     }
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
         .thenApply(_ -> {
           Map<Long, Integer> known = new TreeMap<>();
-          answers.forEach((member, answer) -> {
-            if (answer.join() instanceof CompactionHash(int hash, long compactRevision)
+          responses.forEach((member, response) -> {
+            if (response.join() instanceof CompactionHash(int hash, long compactRevision)
                 && compactRevision == own.compactRevision()) {
               known.put(member, hash);
             }
           });
-          return new Hashes(answers.size(), known);
+          return new Hashes(responses.size(), known);
         });
   }
 

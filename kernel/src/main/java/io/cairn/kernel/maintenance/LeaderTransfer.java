@@ -84,19 +84,19 @@ final class LeaderTransfer {
     if (target == memberStatus.memberId()) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> answer = new CompletableFuture<>();
-    call.onEnd(() -> answer.completeExceptionally(new StoreException(TOO_LONG)));
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    call.onEnd(() -> result.completeExceptionally(new StoreException(TOO_LONG)));
     var _ =
         consensus
             .transferLeadership(target)
             .whenComplete((done, failure) -> {
               if (failure == null) {
-                answer.complete(null);
+                result.complete(null);
               } else {
-                answer.completeExceptionally(new StoreException(reasonOf(failure)));
+                result.completeExceptionally(new StoreException(reasonOf(failure)));
               }
             });
-    return answer;
+    return result;
   }
 
   private static Reason reasonOf(Throwable failure) {

@@ -135,25 +135,25 @@ public final class MaintenanceFacade implements MaintenanceService {
         .known(
             caller,
             identity -> {
-              CompletableFuture<Status> answer = new CompletableFuture<>();
-              context.background().execute(() -> answerStatus(answer));
-              return answer;
+              CompletableFuture<Status> result = new CompletableFuture<>();
+              context.background().execute(() -> completeStatus(result));
+              return result;
             });
   }
 
-  private void answerStatus(CompletableFuture<Status> answer) {
+  private void completeStatus(CompletableFuture<Status> result) {
     StorageSize size;
     try {
       size = parts.flushed().engine().size();
     } catch (RuntimeException | Error e) {
-      answer.completeExceptionally(StoreFutures.unwrapped(e));
+      result.completeExceptionally(StoreFutures.unwrapped(e));
       return;
     }
     State state = context.statePublisher().state();
     // The status of consensus may be older than the state, but an applied entry is committed.
     long committedIndex =
         Math.max(context.consensus().status().committedIndex(), state.appliedIndex());
-    answer.complete(
+    result.complete(
         new Status(
             memberStatus.header(state.revision()),
             size.allocatedBytes(),
@@ -230,12 +230,12 @@ public final class MaintenanceFacade implements MaintenanceService {
   private CompletableFuture<KvHash> hashKvAt(Caller caller, long revision) {
     HistoryHash.Outcome known = compactionHashes.find(revision);
     if (known != null && revision > 0) {
-      return CompletableFuture.completedFuture(answer(known));
+      return CompletableFuture.completedFuture(hashResponse(known));
     }
     State state = context.statePublisher().state();
     if (revision < 0) {
       return CompletableFuture.completedFuture(
-          answer(HistoryHash.ofNothing(state.compactRevision(), revision)));
+          hashResponse(HistoryHash.ofNothing(state.compactRevision(), revision)));
     }
     if (revision > state.revision()) {
       return StoreFutures.refused(new Reason.FutureRevision());
@@ -258,10 +258,11 @@ public final class MaintenanceFacade implements MaintenanceService {
     CompletableFuture<HistoryHash.Outcome> hash =
         reads.read(caller.call(), view -> HistoryHash.open(view, indexes, revision));
     var _ = hash.whenComplete((outcome, failure) -> pin.close());
-    return StoreFutures.then(hash, outcome -> CompletableFuture.completedFuture(answer(outcome)));
+    return StoreFutures.then(
+        hash, outcome -> CompletableFuture.completedFuture(hashResponse(outcome)));
   }
 
-  private KvHash answer(HistoryHash.Outcome outcome) {
+  private KvHash hashResponse(HistoryHash.Outcome outcome) {
     return new KvHash(header(), outcome.hash(), outcome.compactRevision(), outcome.hashRevision());
   }
 

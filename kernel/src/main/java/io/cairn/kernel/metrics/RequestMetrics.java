@@ -59,13 +59,13 @@ public final class RequestMetrics {
 
   /** Records a request when its response completes, which may be later. */
   public <R> CompletableFuture<R> ending(
-      OperationKind kind, long begunNanos, CompletableFuture<R> answer) {
-    if (answer.isDone()) {
-      ended(kind, begunNanos, !answer.isCompletedExceptionally());
+      OperationKind kind, long begunNanos, CompletableFuture<R> result) {
+    if (result.isDone()) {
+      ended(kind, begunNanos, !result.isCompletedExceptionally());
     } else {
-      var _ = answer.whenComplete((_, failure) -> ended(kind, begunNanos, failure == null));
+      var _ = result.whenComplete((_, failure) -> ended(kind, begunNanos, failure == null));
     }
-    return answer;
+    return result;
   }
 
   /** Measures the hash of the complete content. */
@@ -80,9 +80,9 @@ public final class RequestMetrics {
 
   private <R> CompletableFuture<R> timed(Histogram into, Supplier<CompletableFuture<R>> work) {
     long begun = time.nanos();
-    CompletableFuture<R> answer = work.get();
-    var _ = answer.thenRun(() -> into.record(time.nanos() - begun));
-    return answer;
+    CompletableFuture<R> result = work.get();
+    var _ = result.thenRun(() -> into.record(time.nanos() - begun));
+    return result;
   }
 
   /** Measures a backup that is sent while {@code call} lasts. */

@@ -33,10 +33,10 @@ public final class LeaderForwarder {
    */
   public interface Work<R> {
     /**
-     * Executes the request on this member: completes {@code answer} eventually, or runs {@code
+     * Executes the request on this member: completes {@code result} eventually, or runs {@code
      * again} if this member no longer leads.
      */
-    void here(CompletableFuture<R> answer, Runnable again);
+    void locally(CompletableFuture<R> result, Runnable again);
 
     /** The request to send if another member is the leader. */
     PeerRequest request();
@@ -46,7 +46,7 @@ public final class LeaderForwarder {
      *
      * @throws IllegalArgumentException if the response does not match the request
      */
-    CompletableFuture<R> elsewhere(PeerAnswer answer);
+    CompletableFuture<R> fromLeader(PeerResponse result);
   }
 
   private final ServiceContext context;
@@ -81,9 +81,9 @@ public final class LeaderForwarder {
 
   /** Starts the first attempt now. */
   public <R> CompletableFuture<R> run(Caller caller, Work<R> work) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
-    attempt(answer, caller, work, time.nanos() + timeoutNanos);
-    return answer;
+    CompletableFuture<R> result = new CompletableFuture<>();
+    attempt(result, caller, work, time.nanos() + timeoutNanos);
+    return result;
   }
 
   /** Refuses all waiting requests at their next attempt. */
@@ -92,18 +92,18 @@ public final class LeaderForwarder {
   }
 
   private <R> void attempt(
-      CompletableFuture<R> answer, Caller caller, Work<R> work, long untilNanos) {
+      CompletableFuture<R> result, Caller caller, Work<R> work, long untilNanos) {
     if (stopped) {
-      refuse(answer, new Reason.Stopped());
+      refuse(result, new Reason.Stopped());
       return;
     }
     if (caller.call().ended()) {
-      refuse(answer, new Reason.CallCanceled());
+      refuse(result, new Reason.CallCanceled());
       return;
     }
-    Runnable again = () -> again(answer, caller, work, untilNanos);
+    Runnable again = () -> again(result, caller, work, untilNanos);
     if (leads.getAsBoolean()) {
-      work.here(answer, again);
+      work.locally(result, again);
       return;
     }
     Leadership leadership = context.memberStatus().leadership();
@@ -117,12 +117,12 @@ public final class LeaderForwarder {
                 leadership.leader(),
                 work.request(),
                 Math.min(attemptNanos, Math.max(untilNanos - time.nanos(), 1)))
-            .whenComplete((answered, failure) ->
+            .whenComplete((peerResponse, failure) ->
                 StoreFutures.run(
-                    answer,
+                    result,
                     () -> {
                       if (failure == null) {
-                        take(answered, answer, work, again);
+                        take(peerResponse, result, work, again);
                       } else {
                         again.run();
                       }
@@ -130,32 +130,32 @@ public final class LeaderForwarder {
   }
 
   private static <R> void take(
-      PeerAnswer answered, CompletableFuture<R> answer, Work<R> work, Runnable again) {
-    switch (answered) {
-      case PeerAnswer.Refused(Reason reason) -> refuse(answer, reason);
-      case PeerAnswer.NotNow() -> again.run();
-      case PeerAnswer.KeptAlive _,
-          PeerAnswer.TimeToLive _,
-          PeerAnswer.Promoted _,
-          PeerAnswer.CompactionHash _,
-          PeerAnswer.MemoryLimits _ ->
-          StoreFutures.relay(result(answered, work), answer);
+      PeerResponse peerResponse, CompletableFuture<R> result, Work<R> work, Runnable again) {
+    switch (peerResponse) {
+      case PeerResponse.Refused(Reason reason) -> refuse(result, reason);
+      case PeerResponse.NotNow() -> again.run();
+      case PeerResponse.KeptAlive _,
+          PeerResponse.TimeToLive _,
+          PeerResponse.Promoted _,
+          PeerResponse.CompactionHash _,
+          PeerResponse.MemoryLimits _ ->
+          StoreFutures.relay(result(peerResponse, work), result);
     }
   }
 
-  private static <R> CompletableFuture<R> result(PeerAnswer answered, Work<R> work) {
+  private static <R> CompletableFuture<R> result(PeerResponse peerResponse, Work<R> work) {
     try {
-      return work.elsewhere(answered);
+      return work.fromLeader(peerResponse);
     } catch (IllegalArgumentException mistaken) {
       return StoreFutures.refused(new Reason.Internal(mistaken.toString()));
     }
   }
 
   private <R> void again(
-      CompletableFuture<R> answer, Caller caller, Work<R> work, long untilNanos) {
+      CompletableFuture<R> result, Caller caller, Work<R> work, long untilNanos) {
     if (time.nanos() - untilNanos >= 0) {
       refuse(
-          answer,
+          result,
           context.memberStatus().leadership().leader() == 0
               ? new Reason.NoLeader()
               : new Reason.TimedOut(Reason.TimedOut.Cause.NONE));
@@ -164,10 +164,10 @@ public final class LeaderForwarder {
     context
         .scheduler()
         .after(
-            PAUSE_MILLIS * NANOS_PER_MILLI, lane, () -> attempt(answer, caller, work, untilNanos));
+            PAUSE_MILLIS * NANOS_PER_MILLI, lane, () -> attempt(result, caller, work, untilNanos));
   }
 
-  private static void refuse(CompletableFuture<?> answer, Reason reason) {
-    answer.completeExceptionally(new StoreException(reason));
+  private static void refuse(CompletableFuture<?> result, Reason reason) {
+    result.completeExceptionally(new StoreException(reason));
   }
 }

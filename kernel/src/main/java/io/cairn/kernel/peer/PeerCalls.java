@@ -19,7 +19,7 @@ public final class PeerCalls {
      * Serves one request; must not block. A stage that fails with a {@link StoreException} is a
      * refusal; any other failure counts as no response.
      */
-    CompletionStage<PeerAnswer> answer(PeerRequest request);
+    CompletionStage<PeerResponse> serve(PeerRequest request);
   }
 
   private final PeerNetwork network;
@@ -30,10 +30,10 @@ public final class PeerCalls {
   }
 
   /** Sends a request to {@code member}. The stage completes on a lane of the network, or fails. */
-  public CompletionStage<PeerAnswer> ask(long member, PeerRequest request, long timeoutNanos) {
+  public CompletionStage<PeerResponse> ask(long member, PeerRequest request, long timeoutNanos) {
     return network
         .request(member, PeerCodec.encode(request), timeoutNanos)
-        .thenApply(PeerCodec::decodeAnswer);
+        .thenApply(PeerCodec::decodeResponse);
   }
 
   /** Passes requests to {@code server}; to be called before any can arrive. */
@@ -45,14 +45,14 @@ public final class PeerCalls {
       } catch (IllegalArgumentException unknown) {
         return CompletableFuture.failedFuture(unknown);
       }
-      return server.answer(request).exceptionally(PeerCalls::refused).thenApply(PeerCodec::encode);
+      return server.serve(request).exceptionally(PeerCalls::refused).thenApply(PeerCodec::encode);
     });
   }
 
-  private static PeerAnswer refused(Throwable failure) {
+  private static PeerResponse refused(Throwable failure) {
     Throwable cause = StoreFutures.cause(failure);
     if (cause instanceof StoreException refusal) {
-      return new PeerAnswer.Refused(refusal.reason());
+      return new PeerResponse.Refused(refusal.reason());
     }
     throw new CompletionException(cause);
   }

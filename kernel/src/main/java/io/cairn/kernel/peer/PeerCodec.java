@@ -74,38 +74,38 @@ final class PeerCodec {
     }
   }
 
-  static Bytes encode(PeerAnswer answer) {
-    return switch (answer) {
-      case PeerAnswer.KeptAlive(long ttl) -> message(KEEP_ALIVE, ttl);
-      case PeerAnswer.TimeToLive(long ttl, long granted, List<Bytes> keys) ->
+  static Bytes encode(PeerResponse response) {
+    return switch (response) {
+      case PeerResponse.KeptAlive(long ttl) -> message(KEEP_ALIVE, ttl);
+      case PeerResponse.TimeToLive(long ttl, long granted, List<Bytes> keys) ->
           timeToLive(ttl, granted, keys);
-      case PeerAnswer.Promoted(long index) -> message(PROMOTE, index);
-      case PeerAnswer.CompactionHash(int hash, long compactRevision) ->
+      case PeerResponse.Promoted(long index) -> message(PROMOTE, index);
+      case PeerResponse.CompactionHash(int hash, long compactRevision) ->
           message(COMPACTION_HASH, hash, compactRevision);
-      case PeerAnswer.MemoryLimits(long indexBytes, long leases) ->
+      case PeerResponse.MemoryLimits(long indexBytes, long leases) ->
           message(MEMORY_LIMITS, indexBytes, leases);
-      case PeerAnswer.Refused(Reason reason) -> {
+      case PeerResponse.Refused(Reason reason) -> {
         int number = REFUSALS.indexOf(reason);
         yield number < 0 ? message(NOT_NOW) : message(REFUSED, number);
       }
-      case PeerAnswer.NotNow() -> message(NOT_NOW);
+      case PeerResponse.NotNow() -> message(NOT_NOW);
     };
   }
 
   /** Throws {@link IllegalArgumentException} for a version or kind that is unknown here. */
-  static PeerAnswer decodeAnswer(Bytes message) {
+  static PeerResponse decodeResponse(Bytes message) {
     ByteBuffer in = open(message);
     try {
       byte kind = in.get();
       return switch (kind) {
-        case KEEP_ALIVE -> new PeerAnswer.KeptAlive(in.getLong());
+        case KEEP_ALIVE -> new PeerResponse.KeptAlive(in.getLong());
         case TIME_TO_LIVE ->
-            new PeerAnswer.TimeToLive(in.getLong(), in.getLong(), keys(in, in.getLong()));
-        case PROMOTE -> new PeerAnswer.Promoted(in.getLong());
-        case COMPACTION_HASH -> new PeerAnswer.CompactionHash((int) in.getLong(), in.getLong());
-        case MEMORY_LIMITS -> new PeerAnswer.MemoryLimits(in.getLong(), in.getLong());
+            new PeerResponse.TimeToLive(in.getLong(), in.getLong(), keys(in, in.getLong()));
+        case PROMOTE -> new PeerResponse.Promoted(in.getLong());
+        case COMPACTION_HASH -> new PeerResponse.CompactionHash((int) in.getLong(), in.getLong());
+        case MEMORY_LIMITS -> new PeerResponse.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
-        case NOT_NOW -> new PeerAnswer.NotNow();
+        case NOT_NOW -> new PeerResponse.NotNow();
         default -> throw new IllegalArgumentException("unknown response type " + kind);
       };
     } catch (BufferUnderflowException e) {
@@ -124,10 +124,10 @@ final class PeerCodec {
             .array());
   }
 
-  private static PeerAnswer refused(long number) {
+  private static PeerResponse refused(long number) {
     return number >= 0 && number < REFUSALS.size()
-        ? new PeerAnswer.Refused(REFUSALS.get((int) number))
-        : new PeerAnswer.NotNow();
+        ? new PeerResponse.Refused(REFUSALS.get((int) number))
+        : new PeerResponse.NotNow();
   }
 
   private static Bytes timeToLive(long ttl, long granted, List<Bytes> keys) {

@@ -59,7 +59,7 @@ public final class ProposalTraces implements ProposalObserver {
   }
 
   @Override
-  public void proposing(long requestId, CompletableFuture<?> answer) {
+  public void proposing(long requestId, CompletableFuture<?> result) {
     TracedRequest request = tracer.isOn() ? tracer.current() : null;
     if (request == null) {
       return;
@@ -73,11 +73,11 @@ public final class ProposalTraces implements ProposalObserver {
               NOTE_NANOS_MAX);
     }
     request.event("Send raft proposal");
-    var _ = answer.whenComplete((_, _) -> request.event("Receive raft result"));
+    var _ = result.whenComplete((_, _) -> request.event("Receive raft result"));
   }
 
   /** Records the trace of a command that another member has proposed. */
-  public CompletionStage<PeerAnswer> answer(PeerRequest.Trace note) {
+  public CompletionStage<PeerResponse> serve(PeerRequest.Trace note) {
     TracedRequest request = tracer.resume("raft proposal", note.context());
     if (request != null) {
       if (expected.size() >= EXPECTED_MAX) {
@@ -90,7 +90,7 @@ public final class ProposalTraces implements ProposalObserver {
         }
       }
     }
-    return CompletableFuture.completedFuture(new PeerAnswer.NotNow());
+    return CompletableFuture.completedFuture(new PeerResponse.NotNow());
   }
 
   /** Called when a command of another member has been applied here. */

@@ -76,8 +76,8 @@ public final class RecentView {
       return null;
     }
     long n = numberOf(c, main, sub);
-    int behind = main < lastMainOf(c) ? firstOf(c, main + 1) : records(c);
-    return n < behind ? stored(c, (int) n) : null;
+    int limit = main < lastMainOf(c) ? firstOf(c, main + 1) : records(c);
+    return n < limit ? stored(c, (int) n) : null;
   }
 
   /**

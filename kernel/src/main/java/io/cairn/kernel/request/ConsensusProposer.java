@@ -105,8 +105,8 @@ public final class ConsensusProposer implements Proposer {
   }
 
   @Override
-  public <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> answer) {
-    PendingAnswer<R> pending = new PendingAnswer<>(Bytes.EMPTY, timeoutClassifier);
+  public <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> resultType) {
+    PendingResult<R> pending = new PendingResult<>(Bytes.EMPTY, timeoutClassifier);
     consensus.proposeChange(change, pending);
     return pending;
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A command in flight. The member that proposed it applies this object, without decoding the entry.
  */
-public final class PendingCommand<R> extends PendingAnswer<R> {
+public final class PendingCommand<R> extends PendingResult<R> {
   private final Command<R> command;
   private final Identity identity;
   private final AnswerRoom room;

@@ -10,7 +10,7 @@ public interface ProposalObserver {
    * Called when a command is about to be proposed, on the thread that proposes it.
    *
    * @param requestId the id in its envelope
-   * @param answer completes with its result
+   * @param result completes with its result
    */
-  void proposing(long requestId, CompletableFuture<?> answer);
+  void proposing(long requestId, CompletableFuture<?> result);
 }

@@ -56,5 +56,5 @@ public interface Proposer {
   }
 
   /** Proposes a membership change; the result comes from the member registry. */
-  <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> answer);
+  <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> resultType);
 }

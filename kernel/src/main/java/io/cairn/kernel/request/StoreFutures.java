@@ -25,37 +25,37 @@ public final class StoreFutures {
   /** The result of {@code next} for the stage's result; if the stage fails, its failure. */
   public static <A, R> CompletableFuture<R> then(
       CompletionStage<A> stage, Function<A, CompletableFuture<R>> next) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
+    CompletableFuture<R> future = new CompletableFuture<>();
     stage.whenComplete((result, failure) -> {
       if (failure != null) {
-        answer.completeExceptionally(unwrapped(failure));
+        future.completeExceptionally(unwrapped(failure));
         return;
       }
-      run(answer, () -> relay(next.apply(result), answer));
+      run(future, () -> relay(next.apply(result), future));
     });
-    return answer;
+    return future;
   }
 
   /**
-   * Runs a step that completes {@code answer} eventually. An exception fails that future: inside a
+   * Runs a step that completes {@code future} eventually. An exception fails that future: inside a
    * stage, the exception would be lost, and the caller would wait forever.
    */
-  public static void run(CompletableFuture<?> answer, Runnable step) {
+  public static void run(CompletableFuture<?> future, Runnable step) {
     try {
       step.run();
     } catch (RuntimeException | Error failure) {
-      answer.completeExceptionally(unwrapped(failure));
+      future.completeExceptionally(unwrapped(failure));
     }
   }
 
-  /** Completes {@code answer} as {@code stage} completes. */
-  public static <R> void relay(CompletionStage<R> stage, CompletableFuture<R> answer) {
+  /** Completes {@code future} as {@code stage} completes. */
+  public static <R> void relay(CompletionStage<R> stage, CompletableFuture<R> future) {
     BiConsumer<R, Throwable> pass =
         (result, failure) -> {
           if (failure != null) {
-            answer.completeExceptionally(unwrapped(failure));
+            future.completeExceptionally(unwrapped(failure));
           } else {
-            answer.complete(result);
+            future.complete(result);
           }
         };
     stage.whenComplete(pass);

@@ -184,24 +184,24 @@ final class IncomingSnapshot implements SnapshotSink {
     if (built != null) {
       built.store().index().close();
     }
-    buildAnew();
+    discardIndex();
     transfers.abandon(engine, remains);
   }
 
   private void begin(PartFormat.Begin begin) {
-    buildAnew();
+    discardIndex();
     if (begin.cluster() != transfers.cluster()) {
       throw new IllegalArgumentException(
           "the snapshot belongs to cluster %x, but this member belongs to cluster %x"
               .formatted(begin.cluster(), transfers.cluster()));
     }
-    Bytes behind = begin.behind();
-    if (behind == null) {
+    Bytes resumeAfter = begin.resumeAfter();
+    if (resumeAfter == null) {
       if (!progress.last().isEmpty()) {
         engine = transfers.openAnew(engine);
       }
       progress = new ResumePoint(begin.cluster(), begin.sender(), -1, 0, Bytes.EMPTY);
-    } else if (behind.equals(progress.last())) {
+    } else if (resumeAfter.equals(progress.last())) {
       progress =
           new ResumePoint(
               begin.cluster(),
@@ -239,7 +239,7 @@ final class IncomingSnapshot implements SnapshotSink {
 
   private void readAhead() {
     try {
-      builder().readAhead(OutgoingSnapshot.behind(progress.last()));
+      builder().readAhead(OutgoingSnapshot.keyAfter(progress.last()));
     } catch (RuntimeException unreadable) {
       // The next attempt would fail in the same way.
       remains = NextEngine.Remains.DISCARDED;
@@ -272,7 +272,7 @@ final class IncomingSnapshot implements SnapshotSink {
           throw new IllegalArgumentException(
               "the sender lists record " + key + ", which was not received");
         }
-        compared = OutgoingSnapshot.behind(key);
+        compared = OutgoingSnapshot.keyAfter(key);
       }
       while (lastOnes && held.next()) {
         removals.add(held.key());
@@ -320,7 +320,7 @@ final class IncomingSnapshot implements SnapshotSink {
   }
 
   /** Discards the index built so far, because the records have changed. */
-  private void buildAnew() {
+  private void discardIndex() {
     SnapshotLoader begun = builder;
     builder = null;
     if (begun != null) {
@@ -351,7 +351,7 @@ final class IncomingSnapshot implements SnapshotSink {
 
     void commit() {
       if (!batch.isEmpty()) {
-        buildAnew();
+        discardIndex();
         engine.commit(batch);
         batch.clear();
       }

@@ -190,7 +190,7 @@ final class OutgoingSnapshot implements SnapshotSource {
       // Records beyond the revision belong to an incomplete entry.
       Bytes end = RevisionKey.firstOf(now.revision() + 1);
       boolean more = false;
-      try (Cursor records = view.scan(Tables.REVISIONS, behind(last), end)) {
+      try (Cursor records = view.scan(Tables.REVISIONS, keyAfter(last), end)) {
         while (!more && records.next()) {
           Bytes key = records.key();
           Bytes record = RECORDS.open(key, records.value());
@@ -231,7 +231,7 @@ final class OutgoingSnapshot implements SnapshotSource {
       return;
     }
     Bytes floorEnd = RevisionKey.firstOf(now.compactRevision() + 1);
-    Bytes sentEnd = behind(at);
+    Bytes sentEnd = keyAfter(at);
     survivorsEnd = sentEnd.compareTo(floorEnd) < 0 ? sentEnd : floorEnd;
     check = new ContentCheck();
     entries = view.scan(Tables.REVISIONS, Bytes.EMPTY, RevisionKey.firstOf(now.revision() + 1));
@@ -311,7 +311,7 @@ final class OutgoingSnapshot implements SnapshotSource {
   }
 
   /** The smallest key after {@code key}. */
-  static Bytes behind(Bytes key) {
+  static Bytes keyAfter(Bytes key) {
     if (key.isEmpty()) {
       return key;
     }

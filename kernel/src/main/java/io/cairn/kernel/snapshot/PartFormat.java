@@ -38,16 +38,16 @@ final class PartFormat {
   /**
    * The content of a begin part.
    *
-   * @param behind the record after which the sender resumes; null if it starts with the first
+   * @param resumeAfter the record after which the sender resumes; null if it starts with the first
    *     record
    */
-  record Begin(long cluster, long sender, @Nullable Bytes behind) {
+  record Begin(long cluster, long sender, @Nullable Bytes resumeAfter) {
     Bytes encode() {
       PartWriter part = new PartWriter(BEGIN).add(VERSION).add(cluster).add(sender);
-      if (behind == null) {
+      if (resumeAfter == null) {
         return part.add(0).finish();
       }
-      return part.add(1).add(behind).finish();
+      return part.add(1).add(resumeAfter).finish();
     }
 
     static Begin decode(WireCursor in) {

@@ -60,7 +60,8 @@ public final class SnapshotReader {
     this.recordParts = recordParts;
     this.laterParts = laterParts;
     WireCursor begin = PartFormat.open(require(recordParts.next()));
-    if (begin.varint() != PartFormat.BEGIN || PartFormat.Begin.decode(begin).behind() != null) {
+    if (begin.varint() != PartFormat.BEGIN
+        || PartFormat.Begin.decode(begin).resumeAfter() != null) {
       throw begin.malformed("the snapshot lacks its beginning");
     }
     nextLaterPart();

@@ -167,7 +167,7 @@ final class StreamDelivery {
       long published = statePublisher.state().revision();
       AccessView access = rights.unsettled();
       if (access != null && !settle(access)) {
-        if (inbox.restUntilSignalled()) {
+        if (inbox.parkUntilSignalled()) {
           return null;
         }
         continue;
@@ -193,7 +193,7 @@ final class StreamDelivery {
         if (message != null) {
           return message;
         }
-        if (first != null && inbox.restWhileFetching(first)) {
+        if (first != null && inbox.parkWhileFetching(first)) {
           return null;
         }
       } else if (!inbox.isSignalled()) {

@@ -118,7 +118,7 @@ final class StreamInbox {
   }
 
   /** Whether the stream can only wait for a signal. If so, the next signal wakes it. */
-  boolean restUntilSignalled() {
+  boolean parkUntilSignalled() {
     synchronized (lock) {
       if (!isSignalled()) {
         woken = false;
@@ -131,7 +131,7 @@ final class StreamInbox {
    * Whether the stream can only wait for the catch-up lane to read events for {@code watcher}. If
    * so, the result wakes the stream, and so does any other item.
    */
-  boolean restWhileFetching(Watcher watcher) {
+  boolean parkWhileFetching(Watcher watcher) {
     synchronized (lock) {
       if (watcher.fetching) {
         woken = false;

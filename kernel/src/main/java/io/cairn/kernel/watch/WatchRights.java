@@ -77,27 +77,27 @@ final class WatchRights {
     if (identity != null) {
       return true;
     }
-    CompletableFuture<Identity> answer = awaited;
-    if (answer == null) {
-      answer = callers.identify(caller, CompletableFuture::completedFuture);
-      awaited = answer;
-      if (!answer.isDone()) {
-        CompletionStage<Identity> stage = answer;
+    CompletableFuture<Identity> result = awaited;
+    if (result == null) {
+      result = callers.identify(caller, CompletableFuture::completedFuture);
+      awaited = result;
+      if (!result.isDone()) {
+        CompletionStage<Identity> stage = result;
         stage.whenComplete((known, failure) -> whenKnown.run());
       }
     }
-    return answer.isDone();
+    return result.isDone();
   }
 
   /** Why the caller has lost all rights, or null. */
   @Nullable Reason rejectionOfCaller(AccessView view) {
-    CompletableFuture<Identity> answer = awaited;
+    CompletableFuture<Identity> result = awaited;
     awaited = null;
-    if (answer != null) {
-      if (answer.state() != Future.State.SUCCESS) {
-        return RequestOrder.reasonOf(answer);
+    if (result != null) {
+      if (result.state() != Future.State.SUCCESS) {
+        return RequestOrder.reasonOf(result);
       }
-      Identity known = answer.resultNow();
+      Identity known = result.resultNow();
       if (known.equals(Identity.ANONYMOUS)) {
         return view.check(known, new Access.Known());
       }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.options.KernelOptions;
-import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerCalls;
-import io.cairn.kernel.request.PendingAnswer;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
@@ -111,7 +111,7 @@ final class MemoryAdmissionTest {
     change(MemberChange.ofInitialMember(KernelWorld.MEMBER, "", List.of("http://127.0.0.1:2380")));
     change(MemberChange.add(OTHER, List.of(OTHER_URL), true, 1));
     new PeerCalls(world.peers.join(OTHER, OTHER_URL))
-        .serve(_ -> CompletableFuture.completedFuture(new PeerAnswer.MemoryLimits(LIMIT / 2, 0)));
+        .serve(_ -> CompletableFuture.completedFuture(new PeerResponse.MemoryLimits(LIMIT / 2, 0)));
 
     int admitted = fill(i -> put(i, 70, 0));
 
@@ -135,7 +135,7 @@ final class MemoryAdmissionTest {
   }
 
   private void change(MemberChange change) {
-    world.consensus().proposeChange(change.encode(), new PendingAnswer<>(Bytes.EMPTY));
+    world.consensus().proposeChange(change.encode(), new PendingResult<>(Bytes.EMPTY));
     world.time.run();
   }
 

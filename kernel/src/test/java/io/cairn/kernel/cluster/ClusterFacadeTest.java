@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.peer.LeaderForwarder;
-import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
-import io.cairn.kernel.request.PendingAnswer;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.spi.auth.Identity;
@@ -51,7 +51,7 @@ final class ClusterFacadeTest {
     into.consensus()
         .proposeChange(
             MemberChange.ofInitialMember(KernelWorld.MEMBER, "", PEER).encode(),
-            new PendingAnswer<>(Bytes.EMPTY));
+            new PendingResult<>(Bytes.EMPTY));
   }
 
   @AfterEach
@@ -83,7 +83,7 @@ final class ClusterFacadeTest {
           .consensus()
           .proposeChange(
               MemberChange.add(100 + i, urls, true, ClusterFacade.MEMBERS_MAX).encode(),
-              new PendingAnswer<>(Bytes.EMPTY));
+              new PendingResult<>(Bytes.EMPTY));
     }
 
     assertThat(world.refused(cluster.add(Caller.LOCAL, OTHER_PEER, false)))
@@ -191,12 +191,12 @@ final class ClusterFacadeTest {
     LocalNetwork.Endpoint other = world.peers.join(learner, OTHER_PEER.getFirst());
     other.reach(KernelWorld.MEMBER, PEER);
 
-    PeerAnswer answer =
+    PeerResponse answer =
         world.done(
             new PeerCalls(other).ask(KernelWorld.MEMBER, new PeerRequest.Promote(learner), 1));
 
     long index = world.kernel().published().state().appliedIndex();
-    assertThat(answer).isEqualTo(new PeerAnswer.Promoted(index));
+    assertThat(answer).isEqualTo(new PeerResponse.Promoted(index));
     assertThat(world.done(cluster.list(Caller.LOCAL, false)).members()).noneMatch(Member::learner);
   }
 
@@ -211,7 +211,7 @@ final class ClusterFacadeTest {
         .serve(request -> {
           asked.add(request);
           return CompletableFuture.completedFuture(
-              asked.size() == 1 ? new PeerAnswer.NotNow() : new PeerAnswer.Promoted(next));
+              asked.size() == 1 ? new PeerResponse.NotNow() : new PeerResponse.Promoted(next));
         });
     world.consensus().follow(leader);
 
@@ -222,7 +222,7 @@ final class ClusterFacadeTest {
     assertThat(promotion).isNotDone();
     world
         .consensus()
-        .proposeChange(MemberChange.promote(learner).encode(), new PendingAnswer<>(Bytes.EMPTY));
+        .proposeChange(MemberChange.promote(learner).encode(), new PendingResult<>(Bytes.EMPTY));
 
     assertThat(world.done(promotion).members()).noneMatch(Member::learner);
   }
@@ -283,7 +283,7 @@ final class ClusterFacadeTest {
     world
         .consensus()
         .proposeChange(
-            MemberChange.remove(KernelWorld.MEMBER).encode(), new PendingAnswer<>(Bytes.EMPTY));
+            MemberChange.remove(KernelWorld.MEMBER).encode(), new PendingResult<>(Bytes.EMPTY));
 
     world.time.passMillis(999);
     assertThat(world.kernel().departed().toCompletableFuture()).isNotDone();
@@ -305,7 +305,7 @@ final class ClusterFacadeTest {
     world
         .consensus()
         .proposeChange(
-            MemberChange.remove(KernelWorld.MEMBER).encode(), new PendingAnswer<>(Bytes.EMPTY));
+            MemberChange.remove(KernelWorld.MEMBER).encode(), new PendingResult<>(Bytes.EMPTY));
 
     world.time.passMillis(5_000);
     assertThat(world.kernel().departed().toCompletableFuture()).as("while it leads").isNotDone();

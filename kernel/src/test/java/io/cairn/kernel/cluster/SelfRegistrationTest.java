@@ -3,7 +3,7 @@ package io.cairn.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.request.PendingAnswer;
+import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Member;
@@ -59,7 +59,7 @@ final class SelfRegistrationTest {
         .consensus()
         .proposeChange(
             MemberChange.ofInitialMember(OTHER, "other", otherUrls).encode(),
-            new PendingAnswer<>(Bytes.EMPTY));
+            new PendingResult<>(Bytes.EMPTY));
     world.registerWith(PEER);
     world.crash(0);
   }

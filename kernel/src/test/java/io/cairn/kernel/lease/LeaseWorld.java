@@ -89,8 +89,8 @@ final class LeaseWorld implements Proposer, Consensus {
     PeerCalls calls = new PeerCalls(this.network);
     calls.serve(request ->
         switch (request) {
-          case PeerRequest.KeepAlive keepAlive -> leases().answer(keepAlive);
-          case PeerRequest.TimeToLive question -> leases().answer(question);
+          case PeerRequest.KeepAlive keepAlive -> leases().serve(keepAlive);
+          case PeerRequest.TimeToLive question -> leases().serve(question);
           case PeerRequest.Promote _,
               PeerRequest.CompactionHash _,
               PeerRequest.ContentHash _,

@@ -3,9 +3,9 @@ package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.peer.PeerAnswer;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.LocalNetwork;
@@ -54,7 +54,7 @@ final class HistoryComparisonTest {
       others.add(member.id());
       errors.put(member.id(), 0);
       new PeerCalls(network.join(member.id(), url))
-          .serve(request -> CompletableFuture.completedFuture(answer(member.id(), request)));
+          .serve(request -> CompletableFuture.completedFuture(serve(member.id(), request)));
     }
   }
 
@@ -63,7 +63,7 @@ final class HistoryComparisonTest {
     leader.close();
   }
 
-  private PeerAnswer answer(long member, PeerRequest request) {
+  private PeerResponse serve(long member, PeerRequest request) {
     Integer error = errors.get(member);
     long revision =
         switch (request) {
@@ -72,10 +72,10 @@ final class HistoryComparisonTest {
           default -> 0;
         };
     if (error == null || revision == 0) {
-      return new PeerAnswer.NotNow();
+      return new PeerResponse.NotNow();
     }
     var own = leader.hash(revision);
-    return new PeerAnswer.CompactionHash(own.hash() + error, own.compactRevision());
+    return new PeerResponse.CompactionHash(own.hash() + error, own.compactRevision());
   }
 
   private void compact() {
@@ -182,6 +182,6 @@ final class HistoryComparisonTest {
     asking.reach(TestMember.LEADER, List.of("http://127.0.0.1:2380"));
     PeerRequest question = new PeerRequest.ContentHash(revision);
     assertThat(leader.done(new PeerCalls(asking).ask(TestMember.LEADER, question, 1_000_000)))
-        .isEqualTo(new PeerAnswer.CompactionHash(hash, -1));
+        .isEqualTo(new PeerResponse.CompactionHash(hash, -1));
   }
 }

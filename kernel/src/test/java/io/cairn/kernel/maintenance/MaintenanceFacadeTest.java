@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.backup.DatabaseFile;
 import io.cairn.kernel.cluster.MemberChange;
-import io.cairn.kernel.request.PendingAnswer;
+import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.BackupStream;
@@ -44,7 +44,7 @@ final class MaintenanceFacadeTest {
         .proposeChange(
             MemberChange.ofInitialMember(KernelWorld.MEMBER, "m5", List.of("http://127.0.0.1:2380"))
                 .encode(),
-            new PendingAnswer<>(Bytes.EMPTY));
+            new PendingResult<>(Bytes.EMPTY));
     world.time.run();
   }
 

@@ -20,17 +20,17 @@ final class RecordingProposer implements Proposer {
   @Override
   @SuppressWarnings("unchecked") // The answer is not used; it is null.
   public <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room) {
-    CompletableFuture<@Nullable Object> answer = new CompletableFuture<>();
+    CompletableFuture<@Nullable Object> resultType = new CompletableFuture<>();
     commands.add(command);
-    answers.add(answer);
+    answers.add(resultType);
     if (answersAtOnce) {
-      answer.complete(null);
+      resultType.complete(null);
     }
-    return (CompletableFuture<R>) (CompletableFuture<?>) answer;
+    return (CompletableFuture<R>) (CompletableFuture<?>) resultType;
   }
 
   @Override
-  public <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> answer) {
+  public <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> resultType) {
     throw new UnsupportedOperationException("this test must not change the members");
   }
 }

@@ -21,19 +21,20 @@ final class PeerCodecTest {
           new PeerRequest.TimeToLive(Long.MAX_VALUE, true),
           new PeerRequest.Promote(0x8e9e05c52164694dL));
 
-  static final List<PeerAnswer> ANSWERS =
+  static final List<PeerResponse> ANSWERS =
       List.of(
-          new PeerAnswer.KeptAlive(0),
-          new PeerAnswer.KeptAlive(60),
-          new PeerAnswer.TimeToLive(-1, 0, List.of()),
-          new PeerAnswer.TimeToLive(5, 60, List.of(Bytes.utf8("a"), Bytes.EMPTY, Bytes.utf8("bc"))),
-          new PeerAnswer.Promoted(12),
-          new PeerAnswer.MemoryLimits(1L << 34, 170_000),
-          new PeerAnswer.Refused(new Reason.MemberNotFound()),
-          new PeerAnswer.Refused(new Reason.MemberNotLearner()),
-          new PeerAnswer.Refused(new Reason.LearnerNotReady()),
-          new PeerAnswer.Refused(new Reason.NotEnoughStarted()),
-          new PeerAnswer.NotNow());
+          new PeerResponse.KeptAlive(0),
+          new PeerResponse.KeptAlive(60),
+          new PeerResponse.TimeToLive(-1, 0, List.of()),
+          new PeerResponse.TimeToLive(
+              5, 60, List.of(Bytes.utf8("a"), Bytes.EMPTY, Bytes.utf8("bc"))),
+          new PeerResponse.Promoted(12),
+          new PeerResponse.MemoryLimits(1L << 34, 170_000),
+          new PeerResponse.Refused(new Reason.MemberNotFound()),
+          new PeerResponse.Refused(new Reason.MemberNotLearner()),
+          new PeerResponse.Refused(new Reason.LearnerNotReady()),
+          new PeerResponse.Refused(new Reason.NotEnoughStarted()),
+          new PeerResponse.NotNow());
 
   @ParameterizedTest
   @FieldSource("REQUESTS")
@@ -46,15 +47,15 @@ final class PeerCodecTest {
 
   @ParameterizedTest
   @FieldSource("ANSWERS")
-  void answerArrivesAsItWasSent(PeerAnswer answer) {
-    assertThat(PeerCodec.decodeAnswer(PeerCodec.encode(answer))).isEqualTo(answer);
+  void answerArrivesAsItWasSent(PeerResponse answer) {
+    assertThat(PeerCodec.decodeResponse(PeerCodec.encode(answer))).isEqualTo(answer);
   }
 
   @Test
   void temporaryRefusalIsAnsweredAsNotNow() {
-    Bytes message = PeerCodec.encode(new PeerAnswer.Refused(new Reason.NotPrimaryLessor()));
+    Bytes message = PeerCodec.encode(new PeerResponse.Refused(new Reason.NotPrimaryLessor()));
 
-    assertThat(PeerCodec.decodeAnswer(message)).isEqualTo(new PeerAnswer.NotNow());
+    assertThat(PeerCodec.decodeResponse(message)).isEqualTo(new PeerResponse.NotNow());
   }
 
   @Test
@@ -69,7 +70,7 @@ final class PeerCodecTest {
         .hasMessageContaining("version 2");
     assertThatThrownBy(() -> PeerCodec.decodeRequest(Bytes.of(kind)))
         .hasMessageContaining("type 99");
-    assertThatThrownBy(() -> PeerCodec.decodeAnswer(Bytes.of(kind)))
+    assertThatThrownBy(() -> PeerCodec.decodeResponse(Bytes.of(kind)))
         .hasMessageContaining("type 99");
   }
 

@@ -35,7 +35,7 @@ final class LearnerReadsTest {
           .proposeChange(
               MemberChange.add(KernelWorld.MEMBER, List.of("http://127.0.0.1:2380"), true, 1)
                   .encode(),
-              new PendingAnswer<>(Bytes.EMPTY));
+              new PendingResult<>(Bytes.EMPTY));
       assertThat(world.refused(kv.range(CLIENT, RANGE)))
           .isEqualTo(new Reason.NotSupportedForLearner());
 

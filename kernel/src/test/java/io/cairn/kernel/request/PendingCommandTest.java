@@ -33,7 +33,7 @@ final class PendingCommandTest {
   void refusedCommandIsNoFailureOfTheMember() {
     PendingCommand<?> refused = revoke();
     refused.refuse(new StoreException(new Reason.LeaseNotFound()));
-    refused.answer();
+    refused.deliver();
     revoke().dropped(DropReason.NO_LEADER);
 
     assertThat(refused).isCompletedExceptionally();

@@ -3,7 +3,7 @@ package io.cairn.kernel.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.directory.EngineFolders;
+import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.FaultyHome;
 import io.cairn.kernel.virtual.MemoryEngines;
@@ -48,7 +48,7 @@ final class InstallCrashTest {
     }
 
     TestMember open() throws IOException {
-      EngineFolders engines = home.engines();
+      EngineDirectories engines = home.engines();
       return TestMember.follower(new VirtualTime(), engines.open(), engines);
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.backendrocksdb.RocksDbBackend;
 import io.cairn.environment.FileDisk;
-import io.cairn.kernel.directory.EngineFolders;
+import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.SnapshotSink;
@@ -47,9 +47,9 @@ final class MixedBackendsTest {
   @FieldSource("ROWS")
   void bothMembersHaveEqualContent(Row row) throws IOException {
     RandomWrites random = new RandomWrites(11);
-    EngineFolders senders = folders(row.sender(), data.resolve("sender"), 0);
+    EngineDirectories senders = folders(row.sender(), data.resolve("sender"), 0);
     TestMember leader = TestMember.leader(new VirtualTime(), senders.open(), senders);
-    EngineFolders receivers = folders(row.receiver(), data.resolve("receiver"), 0);
+    EngineDirectories receivers = folders(row.receiver(), data.resolve("receiver"), 0);
     TestMember follower = TestMember.follower(new VirtualTime(), receivers.open(), receivers);
     random.run(leader, 300);
 
@@ -69,7 +69,7 @@ final class MixedBackendsTest {
     assertThat(data.resolve("receiver/member/engine-2")).doesNotExist();
     follower.close();
     if (row.receiver().descriptor().capabilities().contains(StorageBackend.DURABLE)) {
-      EngineFolders again = folders(row.receiver(), data.resolve("receiver"), 0);
+      EngineDirectories again = folders(row.receiver(), data.resolve("receiver"), 0);
       TestMember restarted = TestMember.follower(new VirtualTime(), again.open(), again);
       assertSame(leader, restarted);
       restarted.close();
@@ -101,14 +101,14 @@ final class MixedBackendsTest {
     }
   }
 
-  private EngineFolders folders(StorageBackend backend, Path root, long recorded)
+  private EngineDirectories folders(StorageBackend backend, Path root, long recorded)
       throws IOException {
     FileDisk disk = FileDisk.withoutSync(root);
     if (!Files.exists(root)) {
       new MemberDirectory(disk, "data").create(backend.descriptor().name(), 1, 2, 3);
     }
     Path natives = Files.createDirectories(data.resolve("natives"));
-    return new EngineFolders(
+    return new EngineDirectories(
         disk,
         folder ->
             backend.open(new StorageOptions(disk.resolve(folder), Tables.ALL, 16 << 20, natives)),

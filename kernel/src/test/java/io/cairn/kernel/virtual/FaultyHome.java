@@ -3,7 +3,7 @@ package io.cairn.kernel.virtual;
 
 import io.cairn.conformancetests.forwarding.ForwardingEngine;
 import io.cairn.environment.FileDisk;
-import io.cairn.kernel.directory.EngineFolders;
+import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
@@ -70,8 +70,8 @@ public final class FaultyHome {
   }
 
   /** The engines for one run of the member. */
-  public EngineFolders engines() {
-    return new EngineFolders(new FaultyDisk(), FaultyEngine::new, recorded);
+  public EngineDirectories engines() {
+    return new EngineDirectories(new FaultyDisk(), FaultyEngine::new, recorded);
   }
 
   /** The medium for files. */

@@ -43,7 +43,8 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
         ? recorder.call(
             caller,
             What.of("Range", request.range()),
-            () -> kv.rangeOfAnyLength(caller, request).thenApply(answer -> (RangeAnswer) answer))
+            () ->
+                kv.rangeOfAnyLength(caller, request).thenApply(response -> (RangeAnswer) response))
         : kv.rangeOfAnyLength(caller, request);
   }
 
@@ -67,14 +68,14 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   @Override
   public CompletionStage<PutResult> put(Caller caller, PutRequest request) {
     KeyRange key = KeyRange.single(request.key());
-    return isTold(key, request.prevKv())
+    return isAudited(key, request.prevKv())
         ? recorder.call(caller, What.of("Put", key), () -> kv.put(caller, request))
         : kv.put(caller, request);
   }
 
   @Override
   public CompletionStage<DeleteResult> delete(Caller caller, DeleteRequest request) {
-    return isTold(request.range(), request.prevKv())
+    return isAudited(request.range(), request.prevKv())
         ? recorder.call(
             caller, What.of("DeleteRange", request.range()), () -> kv.delete(caller, request))
         : kv.delete(caller, request);
@@ -89,7 +90,8 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   public CompletionStage<TxnResult> txn(Caller caller, TxnRequest request) {
     return options.writes().isEmpty() && options.reads().isEmpty()
         ? kv.txn(caller, request)
-        : recorder.call(caller, result -> told(request, result), () -> kv.txn(caller, request));
+        : recorder.call(
+            caller, result -> auditRecords(request, result), () -> kv.txn(caller, request));
   }
 
   @Override
@@ -107,60 +109,61 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   /**
    * Whether a write is recorded.
    *
-   * @param answers whether it returns the previous values, which counts as a read
+   * @param returnsPrevious whether it returns the previous values, which counts as a read
    */
-  private boolean isTold(KeyRange range, boolean answers) {
-    return AuditOptions.concerns(options.writes(), range) || (answers && isRead(range));
+  private boolean isAudited(KeyRange range, boolean returnsPrevious) {
+    return AuditOptions.concerns(options.writes(), range) || (returnsPrevious && isRead(range));
   }
 
   /**
    * Creates a record for each audited range in the executed branch, or in both branches if the
    * transaction was refused.
    */
-  private List<What> told(TxnRequest request, @Nullable TxnResult result) {
-    List<What> told = new ArrayList<>();
-    gather(request, result, told);
-    return told;
+  private List<What> auditRecords(TxnRequest request, @Nullable TxnResult result) {
+    List<What> auditRecords = new ArrayList<>();
+    gather(request, result, auditRecords);
+    return auditRecords;
   }
 
-  private void gather(TxnRequest txn, @Nullable TxnResult result, List<What> told) {
+  private void gather(TxnRequest txn, @Nullable TxnResult result, List<What> auditRecords) {
     for (Compare compare : txn.compares()) {
       if (isRead(compare.range())) {
-        told.add(What.of("Txn/Compare", compare.range()));
+        auditRecords.add(What.of("Txn/Compare", compare.range()));
       }
     }
     if (result == null || result.succeeded()) {
-      gather(txn.success(), result, told);
+      gather(txn.success(), result, auditRecords);
     }
     if (result == null || !result.succeeded()) {
-      gather(txn.failure(), result, told);
+      gather(txn.failure(), result, auditRecords);
     }
   }
 
-  private void gather(List<Operation> operations, @Nullable TxnResult result, List<What> told) {
+  private void gather(
+      List<Operation> operations, @Nullable TxnResult result, List<What> auditRecords) {
     for (int i = 0; i < operations.size(); i++) {
       switch (operations.get(i)) {
         case RangeRequest range -> {
           if (isRead(range.range())) {
-            told.add(What.of("Txn/Range", range.range()));
+            auditRecords.add(What.of("Txn/Range", range.range()));
           }
         }
         case PutRequest put -> {
           KeyRange key = KeyRange.single(put.key());
-          if (isTold(key, put.prevKv())) {
-            told.add(What.of("Txn/Put", key));
+          if (isAudited(key, put.prevKv())) {
+            auditRecords.add(What.of("Txn/Put", key));
           }
         }
         case DeleteRequest delete -> {
-          if (isTold(delete.range(), delete.prevKv())) {
-            told.add(What.of("Txn/DeleteRange", delete.range()));
+          if (isAudited(delete.range(), delete.prevKv())) {
+            auditRecords.add(What.of("Txn/DeleteRange", delete.range()));
           }
         }
         case TxnRequest inner ->
             gather(
                 inner,
                 result != null && result.results().get(i) instanceof TxnResult own ? own : null,
-                told);
+                auditRecords);
         case Operation.Missing _ -> {
           // The operation does nothing.
         }

@@ -54,8 +54,8 @@ final class AuditedWatch implements WatchStream {
   public @Nullable WatchMessage next() {
     WatchMessage message = stream.next();
     switch (message) {
-      case WatchMessage.Created _ -> answered(null);
-      case WatchMessage.Refused refused -> answered(new StoreException(refused.reason()));
+      case WatchMessage.Created _ -> recordOutcome(null);
+      case WatchMessage.Refused refused -> recordOutcome(new StoreException(refused.reason()));
       case WatchMessage.Canceled _, WatchMessage.Events _, WatchMessage.Progress _ -> {
         // These are not responses to a create request.
       }
@@ -66,7 +66,7 @@ final class AuditedWatch implements WatchStream {
     return message;
   }
 
-  private void answered(@Nullable StoreException refusal) {
+  private void recordOutcome(@Nullable StoreException refusal) {
     KeyRange range = asked.remove();
     if (AuditOptions.concerns(options.reads(), range)) {
       recorder.record(caller, What.of("Watch", range), refusal);

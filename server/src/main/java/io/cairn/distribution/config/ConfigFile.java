@@ -71,7 +71,7 @@ final class ConfigFile {
   private final Path path;
   private final OptionTable table;
   private final List<Notice> notices;
-  private final Mistakes mistakes = new Mistakes();
+  private final ConfigErrors errors = new ConfigErrors();
   private final Map<String, String> values = new LinkedHashMap<>();
 
   /** The keys in security sections that are synonyms of an option's proper key. */
@@ -94,9 +94,9 @@ final class ConfigFile {
   static Map<String, String> read(
       Path path, Map<?, ?> entries, OptionTable table, List<Notice> notices) {
     ConfigFile file = new ConfigFile(path, table, notices);
-    entries.forEach((key, value) -> file.mistakes.check(() -> file.take(name(key), value)));
-    file.synonyms.forEach(synonym -> file.mistakes.check(() -> file.take(synonym)));
-    file.mistakes.throwIfAny();
+    entries.forEach((key, value) -> file.errors.check(() -> file.take(name(key), value)));
+    file.synonyms.forEach(synonym -> file.errors.check(() -> file.take(synonym)));
+    file.errors.throwIfAny();
     return file.values;
   }
 
@@ -136,8 +136,7 @@ final class ConfigFile {
       if (!(value instanceof Map<?, ?> entries)) {
         throw ConfigException.invalid("invalid " + key);
       }
-      entries.forEach(
-          (name, inner) -> mistakes.check(() -> takeIn(key, section, name(name), inner)));
+      entries.forEach((name, inner) -> errors.check(() -> takeIn(key, section, name(name), inner)));
       return;
     }
     Option option = table.find(key);
@@ -161,7 +160,7 @@ final class ConfigFile {
     }
     if (name == null && value instanceof Map<?, ?> entries) {
       entries.forEach((inner, each) ->
-          mistakes.check(() -> takeIn(section, names, key + "." + name(inner), each)));
+          errors.check(() -> takeIn(section, names, key + "." + name(inner), each)));
       return;
     }
     if (option != null) {

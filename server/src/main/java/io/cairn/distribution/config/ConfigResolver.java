@@ -58,25 +58,25 @@ final class ConfigResolver {
   }
 
   /** Collects every error that {@link #resolve} would throw. */
-  void check(Mistakes mistakes) {
-    mistakes.check(this::log);
-    mistakes.check(gates::check);
-    mistakes.check(this::name);
-    mistakes.check(this::clientUrls);
-    mistakes.check(this::advertisedClientUrls);
-    mistakes.check(this::peerAddresses);
-    mistakes.check(this::advertisedPeerUrls);
-    mistakes.check(this::checkTimes);
-    mistakes.check(this::comparisons);
-    mistakes.check(() -> joins(values.text("initial-cluster-state")));
-    mistakes.check(() -> initialCluster("", List.of()));
-    mistakes.check(() -> new DiscoveryOptions(values).resolve());
-    mistakes.check(() -> new CompactionOptions(values).resolve());
-    mistakes.check(this::memoryBytes);
-    mistakes.check(this::indexBytes);
-    mistakes.check(this::tracing);
-    mistakes.check(() -> ArchiveSettings.of(values));
-    mistakes.check(() -> new AuditLogOptions(values).resolve());
+  void check(ConfigErrors errors) {
+    errors.check(this::log);
+    errors.check(gates::check);
+    errors.check(this::name);
+    errors.check(this::clientUrls);
+    errors.check(this::advertisedClientUrls);
+    errors.check(this::peerAddresses);
+    errors.check(this::advertisedPeerUrls);
+    errors.check(this::checkTimes);
+    errors.check(this::comparisons);
+    errors.check(() -> joins(values.text("initial-cluster-state")));
+    errors.check(() -> initialCluster("", List.of()));
+    errors.check(() -> new DiscoveryOptions(values).resolve());
+    errors.check(() -> new CompactionOptions(values).resolve());
+    errors.check(this::memoryBytes);
+    errors.check(this::indexBytes);
+    errors.check(this::tracing);
+    errors.check(() -> ArchiveSettings.of(values));
+    errors.check(() -> new AuditLogOptions(values).resolve());
   }
 
   /**
@@ -197,15 +197,15 @@ final class ConfigResolver {
 
   private TransportOptions transport() {
     long pingMillis = values.nanos("grpc-keepalive-interval") / NANOS_PER_MILLI;
-    long answerMillis = values.nanos("grpc-keepalive-timeout") / NANOS_PER_MILLI;
+    long ackTimeoutMillis = values.nanos("grpc-keepalive-timeout") / NANOS_PER_MILLI;
     return new TransportOptions(
             Math.min(REQUEST_BYTES_MAX, values.count("max-request-bytes")),
             values.number("max-concurrent-streams"),
             Math.max(0, values.nanos("grpc-keepalive-min-time") / NANOS_PER_MILLI),
-            answerMillis > 0
+            ackTimeoutMillis > 0
                 ? Math.max(0, pingMillis)
                 : 0, // Pings are disabled if either value is 0.
-            answerMillis)
+            ackTimeoutMillis)
         .withDurations(measuresExtensively());
   }
 

@@ -149,7 +149,7 @@ public final class Configuration implements Settings {
       Map<String, String> environment,
       List<Notice> notices) {
     Map<String, String> values = new LinkedHashMap<>(flags);
-    Mistakes mistakes = new Mistakes();
+    ConfigErrors errors = new ConfigErrors();
     Secrets secrets = new Secrets(table);
     for (Option option : table.all()) {
       String value = environment.get(option.variable());
@@ -157,7 +157,7 @@ public final class Configuration implements Settings {
         continue;
       }
       if (flags.containsKey(option.name())) {
-        mistakes.add(
+        errors.add(
             ConfigException.invalid(
                 "conflicting environment variable \""
                     + option.variable()
@@ -171,7 +171,7 @@ public final class Configuration implements Settings {
       try {
         values.put(option.name(), FlagParser.check(option, value, option.variable()));
       } catch (ConfigException e) {
-        mistakes.add(e.asInvalid());
+        errors.add(e.asInvalid());
         continue;
       }
       notices.add(
@@ -181,7 +181,7 @@ public final class Configuration implements Settings {
               option.variable(),
               secrets.shown(option.variable(), value)));
     }
-    mistakes.throwIfAny();
+    errors.throwIfAny();
     List<String> known = table.all().stream().map(Option::variable).collect(Collectors.toList());
     environment.keySet().stream()
         .filter(variable -> variable.startsWith("ETCD_") && !known.contains(variable))
@@ -247,11 +247,11 @@ public final class Configuration implements Settings {
    * @throws ConfigException naming the option that is invalid or not available
    */
   public ServerConfig resolve() {
-    Mistakes mistakes = new Mistakes();
+    ConfigErrors errors = new ConfigErrors();
     ConfigResolver resolver = new ConfigResolver(this);
-    resolver.check(mistakes);
-    plugins().all().forEach(plugin -> mistakes.check(() -> check(plugin)));
-    mistakes.throwIfAny();
+    resolver.check(errors);
+    plugins().all().forEach(plugin -> errors.check(() -> check(plugin)));
+    errors.throwIfAny();
     return resolver.resolve();
   }
 

@@ -43,7 +43,7 @@ final class FlagParser {
    */
   static Map<String, String> parse(List<String> arguments, OptionTable table) {
     Map<String, String> values = new LinkedHashMap<>();
-    Mistakes mistakes = new Mistakes();
+    ConfigErrors errors = new ConfigErrors();
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i);
       if (!argument.startsWith("-") || argument.equals("-")) {
@@ -66,7 +66,7 @@ final class FlagParser {
       }
       Option option = table.find(name);
       if (option == null) {
-        mistakes.add(unknown(name, table));
+        errors.add(unknown(name, table));
         // Skip the probable value, so that later unknown flags are reported too.
         if (equals < 0 && i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-")) {
           i++;
@@ -84,13 +84,13 @@ final class FlagParser {
       } else {
         throw ConfigException.syntax("flag needs an argument: -" + name);
       }
-      mistakes.check(() -> {
+      errors.check(() -> {
         String checked = check(option, value, "flag -" + name);
         String former = name.equals("feature-gates") ? values.get(name) : null;
         values.put(name, former == null ? checked : former + "," + checked);
       });
     }
-    mistakes.throwIfAny();
+    errors.throwIfAny();
     return values;
   }
 

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 /** Suggests the name that was probably meant by an unknown one. */
 final class NearestName {
   /** A name may differ by one edit, plus one for every this many letters. */
-  private static final int LETTERS_PER_MISTAKE = 6;
+  private static final int LETTERS_PER_TYPO = 6;
 
   private NearestName() {}
 
   /** The name among {@code known} that differs least from {@code name}; null if none is close. */
   static @Nullable String of(String name, Collection<String> known) {
     String nearest = null;
-    int least = 2 + name.length() / LETTERS_PER_MISTAKE;
+    int least = 2 + name.length() / LETTERS_PER_TYPO;
     for (String candidate : known) {
       int distance = distance(name, candidate);
       if (distance < least) {

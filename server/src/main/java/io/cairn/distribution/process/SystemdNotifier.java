@@ -27,7 +27,7 @@ public final class SystemdNotifier {
    *
    * @param address a path, or a name in Linux's abstract namespace prefixed with {@code @}
    */
-  public static void tellReady(@Nullable String address, EventLog log) {
+  public static void notifyReady(@Nullable String address, EventLog log) {
     if (address == null || address.isEmpty()) {
       return;
     }

@@ -3,7 +3,7 @@ package io.cairn.simulator.cluster;
 
 import io.cairn.conformancetests.consensus.Surroundings;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.directory.EngineFolders;
+import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
@@ -85,8 +85,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
       core.observe(member.log());
     }
     List<KnownLog> log = engine instanceof KnownLog known ? List.of(known) : List.of();
-    EngineFolders folders =
-        new EngineFolders(
+    EngineDirectories folders =
+        new EngineDirectories(
             directory.disk(),
             folder -> new AuditedEngine(directory.openEngine(folder), member, cluster.invariants()),
             () -> truncatedIndex(engine, log));

@@ -158,11 +158,11 @@ public final class Explorer {
       key = mix(key + number(part));
     }
     // The order in which messages were sent does not matter: each may arrive next.
-    long underWay = 0;
+    long inFlight = 0;
     for (Object message : world.messages()) {
-      underWay += mix(number(message));
+      inFlight += mix(number(message));
     }
-    return mix(key + underWay);
+    return mix(key + inFlight);
   }
 
   /** One step of SplitMix64: the increment, then the finalizer. */

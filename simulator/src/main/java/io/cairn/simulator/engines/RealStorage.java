@@ -48,12 +48,12 @@ final class RealStorage implements Storage {
     private final List<Table> tables;
 
     /** The content of directories when the last process ended. */
-    private final Map<String, FolderImage> images;
+    private final Map<String, DirectoryImage> images;
 
     /** The directories that the running process uses. */
     private final Map<String, InUse> inUse = new TreeMap<>();
 
-    Folders(EventQueue queue, List<Table> tables, Map<String, FolderImage> images) {
+    Folders(EventQueue queue, List<Table> tables, Map<String, DirectoryImage> images) {
       this.queue = queue;
       this.tables = tables;
       this.images = images;
@@ -63,7 +63,7 @@ final class RealStorage implements Storage {
     public StorageEngine open(String folder) {
       @Nullable InUse used = inUse.get(folder);
       if (used == null) {
-        used = new InUse(images.getOrDefault(folder, FolderImage.EMPTY));
+        used = new InUse(images.getOrDefault(folder, DirectoryImage.EMPTY));
         inUse.put(folder, used);
       }
       return used.open(queue, tables);
@@ -87,7 +87,7 @@ final class RealStorage implements Storage {
 
     @Override
     public Engines copy() {
-      TreeMap<String, FolderImage> now = new TreeMap<>(images);
+      TreeMap<String, DirectoryImage> now = new TreeMap<>(images);
       inUse.forEach((folder, used) -> now.put(folder, used.image()));
       return new Folders(queue, tables, now);
     }
@@ -98,9 +98,9 @@ final class RealStorage implements Storage {
     private final Path folder;
     private final List<AbandonableEngine> opened = new ArrayList<>();
 
-    InUse(FolderImage holds) {
+    InUse(DirectoryImage holds) {
       try {
-        folder = ScratchFolders.create();
+        folder = ScratchDirectories.create();
         holds.writeTo(folder);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -119,17 +119,17 @@ final class RealStorage implements Storage {
     }
 
     /** The content of the directory while the engines are open. */
-    FolderImage image() {
+    DirectoryImage image() {
       try {
-        return FolderImage.of(folder);
+        return DirectoryImage.of(folder);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
 
     /** The final content, taken before closing the engines, which might change it. */
-    FolderImage end() {
-      FolderImage image = image();
+    DirectoryImage end() {
+      DirectoryImage image = image();
       opened.forEach(AbandonableEngine::abandon);
       TemporaryFolders.delete(folder);
       return image;

@@ -34,7 +34,7 @@ final class NetworkEnd implements PeerNetwork {
     final long sinceNanos;
     final Map<PeerNetwork.Channel, Long> lastArrival = new EnumMap<>(PeerNetwork.Channel.class);
     boolean open = true;
-    int underWay;
+    int inFlight;
 
     Connection(NetworkEnd to, long sinceNanos) {
       this.to = to;
@@ -255,7 +255,7 @@ final class NetworkEnd implements PeerNetwork {
       network.counters.dropped++;
       return;
     }
-    if (connection.underWay >= UNDER_WAY_MAX) {
+    if (connection.inFlight >= UNDER_WAY_MAX) {
       network.counters.dropped++;
       tellLost(other, peer);
       return;
@@ -285,12 +285,12 @@ final class NetworkEnd implements PeerNetwork {
 
   private void arrive(
       Connection connection, Channel channel, Bytes message, long at, boolean late) {
-    connection.underWay++;
+    connection.inFlight++;
     network.queue.at(
         at,
         "message",
         () -> {
-          connection.underWay--;
+          connection.inFlight--;
           NetworkEnd target = connection.to;
           boolean wasLate = late && !connection.open;
           if (wasLate) {

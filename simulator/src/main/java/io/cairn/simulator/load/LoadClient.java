@@ -150,7 +150,7 @@ public final class LoadClient {
   }
 
   private void begin(SimulatedMember member, Call call, long operation, MemberLife life) {
-    AnswerRoom room = rng.below(2) == 0 ? AnswerRoom.UNBOUNDED : new ScarceRoom();
+    AnswerRoom room = rng.below(2) == 0 ? AnswerRoom.UNBOUNDED : new ScarceMemory();
     Caller caller = credentials.caller(false, task -> member.call(operation, task), room);
     long calledAt = cluster.kernelDecisions().now();
     CompletionStage<?> answer = send(member, caller, call);

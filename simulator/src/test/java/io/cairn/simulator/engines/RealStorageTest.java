@@ -134,7 +134,7 @@ final class RealStorageTest {
   void nothingIsLeftInTheFileSystemWhenNoProcessRuns() throws IOException {
     Engines engines = engines(new LmdbBackend());
     put(engines.open(FOLDER), "a");
-    Path root = ScratchFolders.create().getParent();
+    Path root = ScratchDirectories.create().getParent();
 
     engines.processDied(rng);
 
@@ -150,7 +150,7 @@ final class RealStorageTest {
     Files.createFile(from.resolve("a/empty"));
     Files.writeString(from.resolve("text"), "text", UTF_8);
 
-    FolderImage.of(from).writeTo(to);
+    DirectoryImage.of(from).writeTo(to);
 
     assertThat(to.resolve("a/b")).isEmptyDirectory();
     assertThat(to.resolve("a/empty")).isEmptyFile();

@@ -29,7 +29,7 @@ final class CertCommand implements Cairnutl.Command {
   private static final String DAYS = "--days";
   private static final String DUE = "--due";
   private static final String DAYS_DEFAULT = "365";
-  private static final int AUTHORITY_DAYS = 3650;
+  private static final int CA_DAYS = 3650;
   private static final int DAYS_MAX = 36_500;
 
   /** Names are used as file names. */
@@ -82,7 +82,7 @@ final class CertCommand implements Cairnutl.Command {
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
-    Path folder = Path.of(arguments.matchedOptionValue(DIR, "certs"));
+    Path directory = Path.of(arguments.matchedOptionValue(DIR, "certs"));
     int days = days(arguments.matchedOptionValue(DAYS, DAYS_DEFAULT));
     Map<String, List<String>> members = members(arguments.matchedPositionalValue(0, List.of()));
     List<String> clients = arguments.matchedOptionValue(CLIENT, List.of());
@@ -106,11 +106,11 @@ final class CertCommand implements Cairnutl.Command {
     clients.forEach(name -> owners.add(new Owner(name, List.of(), Purpose.CLIENT)));
     List<Path> written = new ArrayList<>();
     try {
-      Files.createDirectories(folder);
-      CertificateAuthority authority = authority(folder, written);
+      Files.createDirectories(directory);
+      CertificateAuthority authority = authority(directory, written);
       for (Owner owner : owners) {
-        Path certificate = folder.resolve(owner.name + ".crt");
-        Path key = folder.resolve(owner.name + ".key");
+        Path certificate = directory.resolve(owner.name + ".crt");
+        Path key = directory.resolve(owner.name + ".key");
         if (!arguments.hasMatchedOption(DUE) || authority.isDue(certificate, key, owner.hosts)) {
           authority.issue(owner.name, owner.hosts, owner.purpose, days).write(certificate, key);
           written.add(certificate);
@@ -122,14 +122,14 @@ final class CertCommand implements Cairnutl.Command {
     written.forEach(file -> terminal.out().println("wrote " + file + " and its key"));
   }
 
-  private static CertificateAuthority authority(Path folder, List<Path> written)
+  private static CertificateAuthority authority(Path directory, List<Path> written)
       throws IOException {
-    Path certificate = folder.resolve("ca.crt");
-    Path key = folder.resolve("ca.key");
+    Path certificate = directory.resolve("ca.crt");
+    Path key = directory.resolve("ca.key");
     if (Files.exists(certificate) || Files.exists(key)) {
       return CertificateAuthority.read(certificate, key);
     }
-    CertificateAuthority authority = CertificateAuthority.create("cairn-ca", AUTHORITY_DAYS);
+    CertificateAuthority authority = CertificateAuthority.create("cairn-ca", CA_DAYS);
     authority.material().write(certificate, key);
     written.add(certificate);
     return authority;

@@ -42,12 +42,12 @@ public interface ClusterFounding {
   Founders decide(Origin origin) throws ToolException;
 
   /**
-   * Places the log of a new member in {@code folder}, as the server's option {@code --wal-dir}
+   * Places the log of a new member in {@code directory}, as the server's option {@code --wal-dir}
    * does. Called before {@link #beginLog}.
    *
    * @throws ToolException if the directory cannot be used
    */
-  void placeLog(Path dataDir, Disk disk, Path folder) throws ToolException;
+  void placeLog(Path dataDir, Disk disk, Path directory) throws ToolException;
 
   /**
    * Creates the log of a member whose engine is at {@code point}. Durable when this returns.

@@ -82,19 +82,19 @@ final class Migration {
 
   private EngineCopy.Content copy(EngineSwap exchange, StorageEngine present, StorageBackend target)
       throws IOException {
-    String folder = exchange.begin();
+    String directory = exchange.begin();
     try {
       EngineCopy.Content copied;
       progress.plan(2);
       long total = EngineCopy.countRows(present, progress::counted);
       ProgressLine.Step copying = progress.rows("copying", total);
-      try (StorageEngine next = member.open(target, folder)) {
+      try (StorageEngine next = member.open(target, directory)) {
         copied = EngineCopy.copy(present, next, (rows, _) -> copying.at(rows));
       }
       copying.end();
       // The engine is reopened to compare the content that the next start will find.
       ProgressLine.Step comparing = progress.rows("comparing", total);
-      try (StorageEngine next = member.open(target, folder)) {
+      try (StorageEngine next = member.open(target, directory)) {
         var _ = EngineCopy.compare(present, next, (rows, _) -> comparing.at(rows));
       }
       comparing.end();

@@ -113,8 +113,8 @@ public final class JsonEventLog implements AdjustableLog {
       StackWalker.StackFrame frame = frames.next();
       if (!frame.getClassName().endsWith("EventLog")) {
         String inPackage = packageOf(frame.getClassName());
-        String folder = inPackage.substring(inPackage.lastIndexOf('.') + 1);
-        return folder + "/" + frame.getFileName() + ":" + frame.getLineNumber();
+        String directory = inPackage.substring(inPackage.lastIndexOf('.') + 1);
+        return directory + "/" + frame.getFileName() + ":" + frame.getLineNumber();
       }
     }
     return "cairn/unknown:0";

@@ -352,7 +352,7 @@ final class Http2Connection {
     @Override
     public void ping(long payload, boolean isAck) throws ProtocolViolation {
       if (!isAck) {
-        keepAlive.answer(payload, !streams.isEmpty());
+        keepAlive.acknowledge(payload, !streams.isEmpty());
       } else if (payload == WARNING_PING && state == State.WARNED) {
         stopAccepting();
       }

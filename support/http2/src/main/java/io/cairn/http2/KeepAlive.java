@@ -64,7 +64,7 @@ final class KeepAlive {
    * Acknowledges a ping. A ping after a response is not rate-limited, because clients measure
    * bandwidth with such pings.
    */
-  void answer(long payload, boolean hasStreams) throws ProtocolViolation {
+  void acknowledge(long payload, boolean hasStreams) throws ProtocolViolation {
     long nanosMin =
         hasStreams
             ? TimeUnit.MILLISECONDS.toNanos(options.clientPingMillisMin())

@@ -18,7 +18,7 @@ record Frame(Kind kind, long id, Bytes payload) {
     /** A request for the responder. */
     REQUEST(1),
     /** The response to a request. */
-    ANSWER(2),
+    RESPONSE(2),
     /** The reason why a request failed, as UTF-8. */
     FAILURE(3),
     /** Requests a {@link #PONG}. */

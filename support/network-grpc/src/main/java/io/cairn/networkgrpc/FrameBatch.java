@@ -96,7 +96,7 @@ final class FrameBatch {
 
   private static boolean isNumbered(Frame.Kind kind) {
     return switch (kind) {
-      case REQUEST, ANSWER, FAILURE -> true;
+      case REQUEST, RESPONSE, FAILURE -> true;
       case MESSAGE, PING, PONG -> false;
     };
   }

@@ -300,9 +300,9 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       return CompletableFuture.failedStage(
           new IOException("a request of " + request.length() + " bytes is too large"));
     }
-    CompletableFuture<Bytes> answer = new CompletableFuture<>();
-    peer.request(request, timeoutNanos, answer);
-    return answer.minimalCompletionStage();
+    CompletableFuture<Bytes> response = new CompletableFuture<>();
+    peer.request(request, timeoutNanos, response);
+    return response.minimalCompletionStage();
   }
 
   @Override
@@ -356,21 +356,21 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     } catch (IllegalArgumentException | IOException e) {
       return CompletableFuture.failedStage(e);
     }
-    CompletableFuture<Bytes> answer = new CompletableFuture<>();
+    CompletableFuture<Bytes> response = new CompletableFuture<>();
     if (inquiries.incrementAndGet() > INQUIRIES_MAX) {
       inquiries.decrementAndGet();
-      answer.completeExceptionally(
+      response.completeExceptionally(
           new IOException("the limit of " + INQUIRIES_MAX + " inquiries in flight is reached"));
-      return answer.minimalCompletionStage();
+      return response.minimalCompletionStage();
     }
-    var _ = answer.whenComplete((result, failure) -> inquiries.decrementAndGet());
+    var _ = response.whenComplete((result, failure) -> inquiries.decrementAndGet());
     PeerProbe.Network network =
         new PeerProbe.Network(new Dialer(running, options, tls), scheduler, running);
     running.execute(() ->
         lookup.find(
             address,
             timeoutNanos,
-            found -> PeerProbe.begin(network, address, found, timeoutNanos, answer)));
-    return answer.minimalCompletionStage();
+            found -> PeerProbe.begin(network, address, found, timeoutNanos, response)));
+    return response.minimalCompletionStage();
   }
 }

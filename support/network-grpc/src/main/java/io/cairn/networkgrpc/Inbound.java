@@ -32,7 +32,7 @@ final class Inbound implements BatchStream.Receiver {
   private final Consumer<Inbound> whenBuffering;
   private boolean isOpened;
   private boolean isClosed;
-  private int unanswered;
+  private int inFlight;
 
   /**
    * Takes over {@code stream}.
@@ -81,7 +81,7 @@ final class Inbound implements BatchStream.Receiver {
 
   @Override
   public boolean isReading() {
-    return !isClosed && unanswered < REQUESTS_IN_FLIGHT_MAX && stream.isWritable();
+    return !isClosed && inFlight < REQUESTS_IN_FLIGHT_MAX && stream.isWritable();
   }
 
   @Override
@@ -128,27 +128,27 @@ final class Inbound implements BatchStream.Receiver {
           BatchStream.send(stream, List.of(Frame.PONG));
         }
       }
-      case ANSWER, FAILURE, PONG ->
+      case RESPONSE, FAILURE, PONG ->
           throw new MalformedInput("a " + frame.kind() + " without a request");
     }
   }
 
   private void respond(long id, Bytes request) {
-    unanswered++;
-    CompletionStage<Bytes> answer;
+    inFlight++;
+    CompletionStage<Bytes> response;
     try {
-      answer = environment.callbacks().responder.respond(peer.id(), request);
+      response = environment.callbacks().responder.respond(peer.id(), request);
     } catch (RuntimeException e) {
-      answered(id, null, e);
+      onResponse(id, null, e);
       return;
     }
     var _ =
-        answer.whenComplete(
-            (result, failure) -> environment.loop().execute(() -> answered(id, result, failure)));
+        response.whenComplete(
+            (result, failure) -> environment.loop().execute(() -> onResponse(id, result, failure)));
   }
 
-  private void answered(long id, @Nullable Bytes result, @Nullable Throwable failure) {
-    unanswered--;
+  private void onResponse(long id, @Nullable Bytes result, @Nullable Throwable failure) {
+    inFlight--;
     if (isClosed) {
       return;
     }
@@ -162,7 +162,7 @@ final class Inbound implements BatchStream.Receiver {
               id,
               Bytes.utf8("the response of " + result.length() + " bytes is too large"));
     } else {
-      frame = new Frame(Frame.Kind.ANSWER, id, result);
+      frame = new Frame(Frame.Kind.RESPONSE, id, result);
     }
     BatchStream.send(stream, List.of(frame));
     batches.deliver();

@@ -276,12 +276,12 @@ final class Link {
     try {
       for (Frame frame : FrameBatch.parse(batch)) {
         switch (frame.kind()) {
-          case ANSWER -> peer.requests().answered(frame.id(), frame.payload());
+          case RESPONSE -> peer.requests().onResponse(frame.id(), frame.payload());
           case FAILURE ->
               peer.requests().failed(frame.id(), name() + ": " + frame.payload().toUtf8());
           case PONG -> {
             if (pinger != null) {
-              pinger.answered();
+              pinger.onResponse();
             }
           }
           case MESSAGE, REQUEST, PING ->

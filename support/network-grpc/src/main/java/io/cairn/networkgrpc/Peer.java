@@ -97,10 +97,10 @@ final class Peer {
   }
 
   /** Sends a request; any thread. */
-  void request(Bytes request, long timeoutNanos, CompletableFuture<Bytes> answer) {
+  void request(Bytes request, long timeoutNanos, CompletableFuture<Bytes> response) {
     environment
         .loop()
-        .execute(() -> pendingRequests.ask(link(Channel.KERNEL), request, timeoutNanos, answer));
+        .execute(() -> pendingRequests.ask(link(Channel.KERNEL), request, timeoutNanos, response));
   }
 
   /** How long the connection has been up; any thread. */
@@ -230,7 +230,7 @@ final class Peer {
   }
 
   /** Called when messages can be sent on {@code channel}. */
-  void linkUp(Channel channel, MemberIncarnation answerer) {
+  void linkUp(Channel channel, MemberIncarnation responder) {
     rejection = null;
     hasLoggedInactive = false;
     if (channel == Channel.CONSENSUS) {
@@ -238,9 +238,9 @@ final class Peer {
       isLost = false;
       environment.log().info("peer became active", environment.between(id));
     }
-    boolean isNotified = meet(answerer, link(channel));
+    boolean isNotified = meet(responder, link(channel));
     if (channel == Channel.CONSENSUS && !isNotified) {
-      environment.callbacks().watcher.connected(id, answerer.incarnation(), answerer.boot());
+      environment.callbacks().watcher.connected(id, responder.incarnation(), responder.boot());
     }
   }
 

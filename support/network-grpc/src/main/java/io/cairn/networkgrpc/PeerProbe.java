@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("peer-network")
 final class PeerProbe implements OutgoingCall.Listener {
   private final String url;
-  private final CompletableFuture<Bytes> answer;
+  private final CompletableFuture<Bytes> response;
   private final OutgoingCall call;
   private final Scheduler.Cancellable timeout;
 
@@ -26,10 +26,10 @@ final class PeerProbe implements OutgoingCall.Listener {
       PeerUrl url,
       InetSocketAddress address,
       long timeoutNanos,
-      CompletableFuture<Bytes> answer)
+      CompletableFuture<Bytes> response)
       throws IOException {
     this.url = url.text();
-    this.answer = answer;
+    this.response = response;
     this.call = network.dialer.call(url, address, PeerMethods.DESCRIBE, List.of(), this);
     this.timeout = network.scheduler.after(timeoutNanos, network.loop, this::expired);
   }
@@ -39,16 +39,16 @@ final class PeerProbe implements OutgoingCall.Listener {
 
   /**
    * Tries the addresses of {@code url} in turn until one responds. Each gets an equal share of the
-   * timeout. Completes {@code answer} on the loop.
+   * timeout. Completes {@code response} on the loop.
    */
   static void begin(
       Network network,
       PeerUrl url,
       List<InetSocketAddress> addresses,
       long timeoutNanos,
-      CompletableFuture<Bytes> answer) {
+      CompletableFuture<Bytes> response) {
     if (addresses.isEmpty()) {
-      answer.completeExceptionally(
+      response.completeExceptionally(
           new UnknownHostException("no address is known for '" + url.text() + "'"));
       return;
     }
@@ -57,12 +57,12 @@ final class PeerProbe implements OutgoingCall.Listener {
     var _ =
         first.whenComplete((description, failure) -> {
           if (failure == null) {
-            answer.complete(description);
+            response.complete(description);
           } else if (addresses.size() == 1) {
-            answer.completeExceptionally(failure);
+            response.completeExceptionally(failure);
           } else {
             List<InetSocketAddress> others = addresses.subList(1, addresses.size());
-            begin(network, url, others, timeoutNanos - share, answer);
+            begin(network, url, others, timeoutNanos - share, response);
           }
         });
     try {
@@ -91,7 +91,7 @@ final class PeerProbe implements OutgoingCall.Listener {
         throw new MalformedInput("the response is not exactly one message");
       }
       close();
-      answer.complete(frames.getFirst().payload());
+      response.complete(frames.getFirst().payload());
     } catch (MalformedInput e) {
       fail(new IOException("'" + url + "' sent an invalid response", e));
     }
@@ -108,7 +108,7 @@ final class PeerProbe implements OutgoingCall.Listener {
 
   private void fail(Exception failure) {
     close();
-    answer.completeExceptionally(failure);
+    response.completeExceptionally(failure);
   }
 
   private void close() {

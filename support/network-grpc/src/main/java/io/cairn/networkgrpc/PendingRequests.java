@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 final class PendingRequests {
   private static final int WAITING_MAX = 1024;
 
-  private record Waiting(CompletableFuture<Bytes> answer, Scheduler.Cancellable timeout) {}
+  private record Waiting(CompletableFuture<Bytes> response, Scheduler.Cancellable timeout) {}
 
   private final PeerEnvironment environment;
   private final Map<Long, Waiting> waiting = new TreeMap<>();
@@ -30,9 +30,9 @@ final class PendingRequests {
   /**
    * Sends a request on {@code link}, unless too many are pending or the link does not accept it.
    */
-  void ask(Link link, Bytes request, long timeoutNanos, CompletableFuture<Bytes> answer) {
+  void ask(Link link, Bytes request, long timeoutNanos, CompletableFuture<Bytes> response) {
     if (waiting.size() >= WAITING_MAX) {
-      answer.completeExceptionally(
+      response.completeExceptionally(
           new IOException(link.name() + " already has " + WAITING_MAX + " requests in flight"));
       return;
     }
@@ -41,7 +41,7 @@ final class PendingRequests {
     waiting.put(
         id,
         new Waiting(
-            answer,
+            response,
             environment
                 .scheduler()
                 .after(timeoutNanos, environment.loop(), () -> expired(id, link.name()))));
@@ -51,11 +51,11 @@ final class PendingRequests {
   }
 
   /** Completes a request with its response. */
-  void answered(long id, Bytes answer) {
+  void onResponse(long id, Bytes response) {
     Waiting done = waiting.remove(id);
     if (done != null) { // A request is missing if its response arrives too late.
       done.timeout.cancel();
-      done.answer.complete(answer);
+      done.response.complete(response);
     }
   }
 
@@ -64,7 +64,7 @@ final class PendingRequests {
     Waiting done = waiting.remove(id);
     if (done != null) {
       done.timeout.cancel();
-      done.answer.completeExceptionally(new IOException(reason));
+      done.response.completeExceptionally(new IOException(reason));
     }
   }
 
@@ -77,7 +77,8 @@ final class PendingRequests {
   private void expired(long id, String member) {
     Waiting late = waiting.remove(id);
     if (late != null) {
-      late.answer.completeExceptionally(new TimeoutException(member + " did not respond in time"));
+      late.response.completeExceptionally(
+          new TimeoutException(member + " did not respond in time"));
     }
   }
 }

@@ -45,7 +45,7 @@ final class Pinger {
   }
 
   /** Records the response to the last ping. */
-  void answered() {
+  void onResponse() {
     pingTicks = -1;
     peer.metrics().roundTrips.record(environment.time().nanos() - pingNanos);
   }

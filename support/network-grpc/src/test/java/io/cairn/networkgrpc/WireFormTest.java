@@ -26,7 +26,7 @@ final class WireFormTest {
       List.of(
           Frame.message(Bytes.utf8("m")),
           new Frame(Frame.Kind.REQUEST, 0x0102, Bytes.utf8("q")),
-          new Frame(Frame.Kind.ANSWER, -1, Bytes.EMPTY),
+          new Frame(Frame.Kind.RESPONSE, -1, Bytes.EMPTY),
           new Frame(Frame.Kind.FAILURE, 1, Bytes.utf8("no")),
           Frame.PING,
           Frame.PONG);

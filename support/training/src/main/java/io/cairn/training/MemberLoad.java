@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 /** The requests that the training client sends to a single member. */
 final class MemberLoad {
   private static final int PUTS = 20_000;
-  private static final int PUTS_ALONE = 1_000;
+  private static final int SEQUENTIAL_PUTS = 1_000;
   private static final int MIXED = 16_000;
   private static final int KEYS = 20_000;
 
@@ -50,7 +50,7 @@ final class MemberLoad {
 
   /** Writes to a member without data. */
   static void write(Connections member) throws Exception {
-    member.send(PUTS_ALONE, 1, (kv, i) -> kv.put(put(key(i, KEYS))));
+    member.send(SEQUENTIAL_PUTS, 1, (kv, i) -> kv.put(put(key(i, KEYS))));
     member.send(PUTS, IN_FLIGHT, (kv, i) -> kv.put(put(key(i, KEYS))));
     // The watch begins with past events, like a watch that follows a list request.
     CompletableFuture<WatchResponse> event = watch(member.one());

@@ -261,7 +261,7 @@ final class CairnStoreExtension
       try {
         store.close();
       } catch (RuntimeException e) {
-        e.addSuppressed(new WhatTheStoreSaw(store));
+        e.addSuppressed(new StoreActivity(store));
         failure = e;
       }
     }
@@ -308,7 +308,7 @@ final class CairnStoreExtension
         each = each.getParent().orElseThrow()) {
       stores.addAll(storesOf(each).all());
     }
-    stores.forEach(store -> failure.addSuppressed(new WhatTheStoreSaw(store)));
+    stores.forEach(store -> failure.addSuppressed(new StoreActivity(store)));
     return failure;
   }
 }

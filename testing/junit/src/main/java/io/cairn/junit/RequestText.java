@@ -101,7 +101,7 @@ final class RequestText {
         + operand;
   }
 
-  static String ofAnswer(RangeAnswer answer) {
+  static String ofResponse(RangeAnswer answer) {
     if (!(answer instanceof RangeResult result)) {
       return answer.count() + " keys, streamed";
     }
@@ -126,7 +126,7 @@ final class RequestText {
       case PutResult put -> "revision " + put.header().revision();
       case DeleteResult delete ->
           delete.deleted() + " deleted, revision " + delete.header().revision();
-      case RangeResult range -> ofAnswer(range);
+      case RangeResult range -> ofResponse(range);
       case TxnResult txn ->
           (txn.succeeded() ? "succeeded" : "failed")
               + (txn.results().isEmpty()

@@ -12,7 +12,7 @@ import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.cluster.MemberIds;
-import io.cairn.kernel.directory.EngineFolders;
+import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
@@ -105,9 +105,9 @@ final class StoreMember {
   private final int number;
   private final long id;
   private final MemoryDisk disk = new MemoryDisk();
-  private final KeptEngines engines = new KeptEngines(disk);
+  private final RestartableEngines engines = new RestartableEngines(disk);
   private final EventLog log;
-  private final SeenStore service;
+  private final RecordingStore service;
 
   // Written under the lock, read by any thread.
   private volatile @Nullable Running running;
@@ -123,7 +123,7 @@ final class StoreMember {
     this.number = number;
     this.id = idOf(number);
     this.log = new JournalLog(world.journal(), name(number));
-    this.service = new SeenStore(this::kernel, world.journal(), world.leasesRestarted());
+    this.service = new RecordingStore(this::kernel, world.journal(), world.leasesRestarted());
   }
 
   static String name(int number) {
@@ -244,7 +244,8 @@ final class StoreMember {
     MetricRegistry metrics = new MetricRegistry();
     MemberComponent parts =
         DaggerMemberComponent.factory().create(scheduler, world.time(), log, LOGINS, GRPC, metrics);
-    EngineFolders directories = new EngineFolders(disk, engines::open, consensus::truncatedIndex);
+    EngineDirectories directories =
+        new EngineDirectories(disk, engines::open, consensus::truncatedIndex);
     Kernel kernel =
         Kernel.open(
             kernelOptions(),

@@ -82,7 +82,8 @@ public final class TestStore implements AutoCloseable {
   private final AtomicBoolean leasesRestarted = new AtomicBoolean();
 
   private final List<StoreMember> members;
-  private final SeenStore service = new SeenStore(this::serving, journal, leasesRestarted);
+  private final RecordingStore service =
+      new RecordingStore(this::serving, journal, leasesRestarted);
 
   // Guarded by this. The clients are closed in reverse order of creation.
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();

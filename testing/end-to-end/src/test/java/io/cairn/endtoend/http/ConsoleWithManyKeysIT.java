@@ -99,24 +99,24 @@ final class ConsoleWithManyKeysIT {
   }
 
   private void fill(String folder, int count, IntFunction<String> name) {
-    List<CompletableFuture<?>> underWay = new ArrayList<>();
+    List<CompletableFuture<?>> inFlight = new ArrayList<>();
     for (int from = 0; from < count; from += KEYS_PER_TXN) {
       List<Operation> puts = new ArrayList<>();
       for (int i = from; i < Math.min(count, from + KEYS_PER_TXN); i++) {
         String value = "{\"number\":%d,\"phase\":\"Running\",\"ports\":[80,443]}".formatted(i);
         puts.add(PutRequest.of(Bytes.utf8(folder + name.apply(i)), Bytes.utf8(value)));
       }
-      underWay.add(
+      inFlight.add(
           server
               .store()
               .kv()
               .txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of()))
               .toCompletableFuture());
-      if (underWay.size() == TXNS_UNDER_WAY) {
-        underWay.removeFirst().join();
+      if (inFlight.size() == TXNS_UNDER_WAY) {
+        inFlight.removeFirst().join();
       }
     }
-    underWay.forEach(CompletableFuture::join);
+    inFlight.forEach(CompletableFuture::join);
   }
 
   @AfterAll

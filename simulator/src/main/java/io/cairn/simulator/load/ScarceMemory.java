@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  * Simulates scarce memory: the reservation for a response succeeds only after the call has waited.
  */
 @OnLane("simulation")
-final class ScarceRoom implements AnswerRoom {
+final class ScarceMemory implements AnswerRoom {
   private boolean hasWaited;
 
   @Override

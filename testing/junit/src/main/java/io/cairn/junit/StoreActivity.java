@@ -2,10 +2,10 @@
 package io.cairn.junit;
 
 /** Carries a store's journal into the report of a failed test. */
-final class WhatTheStoreSaw extends Throwable {
+final class StoreActivity extends Throwable {
   private static final long serialVersionUID = 1L;
 
-  WhatTheStoreSaw(TestStore store) {
+  StoreActivity(TestStore store) {
     super("\n" + String.join("\n", store.seen()), null, false, false);
   }
 }

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Responses that are sent in parts, over a socket. */
-final class LongAnswerTest {
+final class StreamedResponseTest {
 
   private static final int VALUE_BYTES = 100_000;
   private static final int PER_PART = 10;

@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result
  */
-public class PendingAnswer<R> extends CompletableFuture<R> implements Proposal {
+public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
   private final Bytes payload;
   private final @Nullable TimeoutClassifier timeoutClassifier;
-  // Owned by the apply lane until answer().
+  // Owned by the apply lane until deliver().
   private @Nullable Object outcome;
 
   /** A proposal with the log entry {@code payload}. */
-  public PendingAnswer(Bytes payload) {
+  public PendingResult(Bytes payload) {
     this(payload, null);
   }
 
   /** A proposal with the log entry {@code payload} and a classifier for timeouts. */
-  PendingAnswer(Bytes payload, @Nullable TimeoutClassifier timeoutClassifier) {
+  PendingResult(Bytes payload, @Nullable TimeoutClassifier timeoutClassifier) {
     this.payload = payload;
     this.timeoutClassifier = timeoutClassifier;
   }
@@ -39,19 +39,19 @@ public class PendingAnswer<R> extends CompletableFuture<R> implements Proposal {
     return payload;
   }
 
-  /** Stores the result for {@link #answer}. Apply lane only; the result must be an {@code R}. */
+  /** Stores the result for {@link #deliver}. Apply lane only; the result must be an {@code R}. */
   public final void succeed(Object result) {
     outcome = result;
   }
 
-  /** Stores a refusal for {@link #answer}. Apply lane only. */
+  /** Stores a refusal for {@link #deliver}. Apply lane only. */
   public final void refuse(StoreException refusal) {
     outcome = refusal;
   }
 
   /** Completes the future with the stored outcome. Apply lane only, after publishing. */
   @SuppressWarnings("unchecked") // Applying a command produces the result type that belongs to it.
-  public final void answer() {
+  public final void deliver() {
     Object kept = outcome;
     outcome = null;
     applied();

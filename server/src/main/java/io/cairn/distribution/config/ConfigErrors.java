@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** Collects all errors of a configuration, so that one attempt to start names all of them. */
-final class Mistakes {
+final class ConfigErrors {
   private final Set<String> messages = new LinkedHashSet<>();
   private boolean areSyntax;
 

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The complete content of a directory at one moment. */
-final class FolderImage {
+final class DirectoryImage {
   /** An empty directory. */
-  static final FolderImage EMPTY = new FolderImage(new TreeMap<>());
+  static final DirectoryImage EMPTY = new DirectoryImage(new TreeMap<>());
 
   private static final int READINGS_MAX = 1000;
 
@@ -25,7 +25,7 @@ final class FolderImage {
   /** The entries by relative path, so that a directory sorts before its content. */
   private final Map<Path, byte[]> entries;
 
-  private FolderImage(Map<Path, byte[]> entries) {
+  private DirectoryImage(Map<Path, byte[]> entries) {
     this.entries = entries;
   }
 
@@ -36,10 +36,10 @@ final class FolderImage {
    *
    * @throws IOException if the files keep changing, or if a file cannot be read
    */
-  static FolderImage of(Path folder) throws IOException {
-    FolderImage last = read(folder);
+  static DirectoryImage of(Path folder) throws IOException {
+    DirectoryImage last = read(folder);
     for (int readings = 1; readings < READINGS_MAX; readings++) {
-      FolderImage next = read(folder);
+      DirectoryImage next = read(folder);
       if (next.holdsTheSameAs(last)) {
         return next;
       }
@@ -50,7 +50,7 @@ final class FolderImage {
             .formatted(folder, READINGS_MAX));
   }
 
-  private static FolderImage read(Path folder) throws IOException {
+  private static DirectoryImage read(Path folder) throws IOException {
     Map<Path, byte[]> entries = new TreeMap<>();
     for (Path path : paths(folder)) {
       try {
@@ -60,7 +60,7 @@ final class FolderImage {
         // The file was removed after the listing; the next read will notice that.
       }
     }
-    return new FolderImage(entries);
+    return new DirectoryImage(entries);
   }
 
   private static List<Path> paths(Path folder) throws IOException {
@@ -76,7 +76,7 @@ final class FolderImage {
   }
 
   @SuppressWarnings("ReferenceEquality") // A directory is marked by the identity of that array.
-  private boolean holdsTheSameAs(FolderImage other) {
+  private boolean holdsTheSameAs(DirectoryImage other) {
     return entries.keySet().equals(other.entries.keySet())
         && entries.entrySet().stream()
             .allMatch(entry -> {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * message has, and clients get the status with the reason.
  */
 @OnLane("event loop of the connection")
-final class LongAnswer {
+final class StreamedResponse {
 
   private final EventLoopCall call;
   private final GrpcStream stream;
@@ -65,7 +65,7 @@ final class LongAnswer {
   private boolean writing;
   private @Nullable List<Bytes> part;
 
-  LongAnswer(EventLoopCall call, GrpcStream stream, LongRangeResult range) {
+  StreamedResponse(EventLoopCall call, GrpcStream stream, LongRangeResult range) {
     this.call = call;
     this.stream = stream;
     this.slot = call.account().slot();

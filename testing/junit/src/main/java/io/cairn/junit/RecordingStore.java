@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * underlying store may change between requests.
  */
 @ThreadSafe
-final class SeenStore implements StoreService {
+final class RecordingStore implements StoreService {
   private final Supplier<? extends StoreService> current;
   private final Journal journal;
   private final AtomicBoolean leasesRestarted;
@@ -57,7 +57,7 @@ final class SeenStore implements StoreService {
    *
    * @param leasesRestarted set when a lease is granted or renewed
    */
-  SeenStore(
+  RecordingStore(
       Supplier<? extends StoreService> current, Journal journal, AtomicBoolean leasesRestarted) {
     this.current = current;
     this.journal = journal;
@@ -105,7 +105,7 @@ final class SeenStore implements StoreService {
       return journal.request(
           RequestText.of(request),
           current.get().kv().range(caller, request),
-          RequestText::ofAnswer);
+          RequestText::ofResponse);
     }
 
     @Override
@@ -114,7 +114,7 @@ final class SeenStore implements StoreService {
       return journal.request(
           RequestText.of(request),
           current.get().kv().rangeOfAnyLength(caller, request),
-          RequestText::ofAnswer);
+          RequestText::ofResponse);
     }
 
     @Override

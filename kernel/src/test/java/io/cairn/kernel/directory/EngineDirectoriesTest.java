@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class EngineFoldersTest {
+final class EngineDirectoriesTest {
   @TempDir Path data;
   private final List<String> opened = new ArrayList<>();
   private long recorded;
@@ -26,9 +26,9 @@ final class EngineFoldersTest {
     new MemberDirectory(FileDisk.withoutSync(data), "data").create("memory", 1, 2, 3);
   }
 
-  private EngineFolders start() throws IOException {
-    EngineFolders folders =
-        new EngineFolders(
+  private EngineDirectories start() throws IOException {
+    EngineDirectories folders =
+        new EngineDirectories(
             FileDisk.withoutSync(data),
             folder -> {
               opened.add(folder);
@@ -47,7 +47,7 @@ final class EngineFoldersTest {
 
   @Test
   void firstEngineIsMadeAtTheFirstStart() throws IOException {
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
 
     assertThat(folders.current()).isEqualTo("member/engine-1");
     assertThat(opened).containsExactly("member/engine-1");
@@ -56,7 +56,7 @@ final class EngineFoldersTest {
 
   @Test
   void switchIsFoundAtTheNextStart() throws IOException {
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
     folders.openNext();
     folders.completeNext(7);
     Runnable removal = folders.switchToNext();
@@ -69,7 +69,7 @@ final class EngineFoldersTest {
 
   @Test
   void completeEngineThatTheLogHasRecordedIsTaken() throws IOException {
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
     folders.openNext();
     folders.completeNext(7);
     recorded = 7;
@@ -81,7 +81,7 @@ final class EngineFoldersTest {
 
   @Test
   void completeEngineThatTheLogHasNotRecordedIsRemoved() throws IOException {
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
     folders.openNext();
     Files.writeString(data.resolve("member/engine-2/file"), "content");
     folders.completeNext(7);
@@ -96,7 +96,7 @@ final class EngineFoldersTest {
     start().openNext();
     Files.writeString(data.resolve("member/engine-2/file"), "content");
 
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
     folders.openNext();
 
     assertThat(opened).endsWith("member/engine-1", "member/engine-2");
@@ -107,7 +107,7 @@ final class EngineFoldersTest {
 
   @Test
   void fullDiskHasNoRoomForAnUnfinishedEngine() throws IOException {
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
     folders.openNext();
     Files.writeString(data.resolve("member/engine-2/file"), "content");
 
@@ -118,7 +118,7 @@ final class EngineFoldersTest {
 
   @Test
   void fullDiskKeepsACompleteEngine() throws IOException {
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
     folders.openNext();
     folders.completeNext(7);
     recorded = 7;
@@ -136,7 +136,7 @@ final class EngineFoldersTest {
 
   @Test
   void partlyRemovedFormerEngineIsRemoved() throws IOException {
-    EngineFolders folders = start();
+    EngineDirectories folders = start();
     folders.openNext();
     folders.completeNext(7);
     folders.switchToNext();
@@ -168,7 +168,7 @@ final class EngineFoldersTest {
 
   @Test
   void logIsNotReadWithoutCompleteEngine() throws IOException {
-    new EngineFolders(
+    new EngineDirectories(
             FileDisk.withoutSync(data),
             folder -> new CrashingEngine(),
             () -> {

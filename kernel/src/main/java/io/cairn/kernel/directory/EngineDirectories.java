@@ -2,8 +2,8 @@
 package io.cairn.kernel.directory;
 
 import static io.cairn.kernel.directory.EngineListing.COMPLETE;
-import static io.cairn.kernel.directory.EngineListing.FOLDER;
-import static io.cairn.kernel.directory.EngineListing.folder;
+import static io.cairn.kernel.directory.EngineListing.DIRECTORY;
+import static io.cairn.kernel.directory.EngineListing.directory;
 
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.InvariantViolation;
@@ -36,14 +36,14 @@ import java.util.function.LongSupplier;
  * the snapshot lane take turns: a switch follows a completion, and the next transfer follows a
  * switch.
  */
-public final class EngineFolders implements EngineHome {
+public final class EngineDirectories implements EngineHome {
   private static final long NONE = 0;
 
   /** Opens the engine in a directory that exists. */
   @FunctionalInterface
   public interface Opener {
-    /** Opens the engine in {@code folder}, a path on the disk. */
-    StorageEngine open(String folder);
+    /** Opens the engine in {@code directory}, a path on the disk. */
+    StorageEngine open(String directory);
   }
 
   private final Disk disk;
@@ -62,7 +62,7 @@ public final class EngineFolders implements EngineHome {
    * @param recorded the index after which the log begins, which is the index of the last snapshot
    *     that the log has recorded as installed; called at the start if there is a complete engine
    */
-  public EngineFolders(Disk disk, Opener opener, LongSupplier recorded) {
+  public EngineDirectories(Disk disk, Opener opener, LongSupplier recorded) {
     this.disk = disk;
     this.listing = new EngineListing(disk);
     this.opener = opener;
@@ -81,33 +81,36 @@ public final class EngineFolders implements EngineHome {
     if (complete > current && readComplete(complete) == recorded.getAsLong()) {
       putInUse(complete);
     } else if (complete > current) {
-      listing.removeFolder(complete);
+      listing.removeDirectory(complete);
     }
-    for (long number : listing.list(FOLDER)) {
+    for (long number : listing.list(DIRECTORY)) {
       if (number < current) {
-        listing.removeFolder(number);
+        listing.removeDirectory(number);
       }
     }
     for (long number : listing.list(COMPLETE)) {
-      disk.remove(folder(number) + COMPLETE);
+      disk.remove(directory(number) + COMPLETE);
     }
     listing.sync();
     next =
-        listing.list(FOLDER).stream().filter(number -> number > current).findFirst().orElse(NONE);
+        listing.list(DIRECTORY).stream()
+            .filter(number -> number > current)
+            .findFirst()
+            .orElse(NONE);
     return opener.open(listing.make(current));
   }
 
   /** The directory of the engine in use. */
   public String current() {
-    return folder(current);
+    return directory(current);
   }
 
   @Override
   public boolean hasNext() {
     try {
-      return next != NONE && disk.exists(folder(next));
+      return next != NONE && disk.exists(directory(next));
     } catch (IOException e) {
-      throw failed("look up the directory '" + folder(next) + "'", e);
+      throw failed("look up the directory '" + directory(next) + "'", e);
     }
   }
 
@@ -129,10 +132,10 @@ public final class EngineFolders implements EngineHome {
       return;
     }
     try {
-      disk.remove(folder(next) + COMPLETE);
-      listing.removeFolder(next);
+      disk.remove(directory(next) + COMPLETE);
+      listing.removeDirectory(next);
     } catch (IOException e) {
-      throw failed("remove the directory '" + folder(next) + "'", e);
+      throw failed("remove the directory '" + directory(next) + "'", e);
     }
   }
 
@@ -148,9 +151,9 @@ public final class EngineFolders implements EngineHome {
   @Override
   public void completeNext(long appliedIndex) {
     try {
-      SmallFile.replace(disk, folder(next) + COMPLETE, "applied " + appliedIndex + "\n");
+      SmallFile.replace(disk, directory(next) + COMPLETE, "applied " + appliedIndex + "\n");
     } catch (IOException e) {
-      throw failed("mark '" + folder(next) + "' as complete", e);
+      throw failed("mark '" + directory(next) + "' as complete", e);
     }
   }
 
@@ -160,16 +163,16 @@ public final class EngineFolders implements EngineHome {
     long former = current;
     try {
       putInUse(next);
-      disk.remove(folder(next) + COMPLETE);
+      disk.remove(directory(next) + COMPLETE);
     } catch (IOException e) {
-      throw failed("switch to the engine in '" + folder(next) + "'", e);
+      throw failed("switch to the engine in '" + directory(next) + "'", e);
     }
     next = NONE;
     return () -> {
       try {
-        listing.removeFolder(former);
+        listing.removeDirectory(former);
       } catch (IOException e) {
-        throw failed("remove the directory '" + folder(former) + "'", e);
+        throw failed("remove the directory '" + directory(former) + "'", e);
       }
     };
   }
@@ -185,7 +188,7 @@ public final class EngineFolders implements EngineHome {
   }
 
   private long readComplete(long number) throws IOException {
-    String path = folder(number) + COMPLETE;
+    String path = directory(number) + COMPLETE;
     String text = SmallFile.read(disk, path).strip();
     if (!text.matches("applied [0-9]{1,18}")) {
       throw EngineListing.damaged(path, "'" + text + "' is not a log index");

@@ -6,13 +6,13 @@ import io.cairn.spi.store.Reason;
 import java.util.List;
 
 /** The response of a kernel to a {@link PeerRequest}. */
-public sealed interface PeerAnswer {
+public sealed interface PeerResponse {
   /**
    * The lease lasts for this long from now on.
    *
    * @param ttlSeconds 0 if the lease does not exist
    */
-  record KeptAlive(long ttlSeconds) implements PeerAnswer {}
+  record KeptAlive(long ttlSeconds) implements PeerResponse {}
 
   /**
    * The remaining time of a lease.
@@ -20,7 +20,7 @@ public sealed interface PeerAnswer {
    * @param ttlSeconds -1 if the lease does not exist
    */
   record TimeToLive(long ttlSeconds, long grantedTtlSeconds, List<Bytes> keys)
-      implements PeerAnswer {
+      implements PeerResponse {
     /** Copies the list. */
     public TimeToLive {
       keys = List.copyOf(keys);
@@ -32,14 +32,14 @@ public sealed interface PeerAnswer {
    *
    * @param index the entry that made it a voter
    */
-  record Promoted(long index) implements PeerAnswer {}
+  record Promoted(long index) implements PeerResponse {}
 
   /**
    * The hash of a history.
    *
    * @param compactRevision the compact revision before that compaction
    */
-  record CompactionHash(int hash, long compactRevision) implements PeerAnswer {}
+  record CompactionHash(int hash, long compactRevision) implements PeerResponse {}
 
   /**
    * The limits on what a member keeps in memory.
@@ -47,11 +47,11 @@ public sealed interface PeerAnswer {
    * @param indexBytes the size of its key index
    * @param leases the number of leases
    */
-  record MemoryLimits(long indexBytes, long leases) implements PeerAnswer {}
+  record MemoryLimits(long indexBytes, long leases) implements PeerResponse {}
 
   /** A final refusal; another attempt would have the same result. */
-  record Refused(Reason reason) implements PeerAnswer {}
+  record Refused(Reason reason) implements PeerResponse {}
 
   /** Try again: this member does not lead, or cannot decide yet. */
-  record NotNow() implements PeerAnswer {}
+  record NotNow() implements PeerResponse {}
 }

@@ -22,13 +22,13 @@ import java.util.TreeMap;
  * restarted, as files would.
  */
 @ThreadSafe
-final class KeptEngines {
+final class RestartableEngines {
   private final Disk disk;
 
   // Guarded by this. The key is the directory that an engine represents.
   private final Map<String, StorageEngine> engines = new TreeMap<>();
 
-  KeptEngines(Disk disk) {
+  RestartableEngines(Disk disk) {
     this.disk = disk;
   }
 

@@ -10,11 +10,11 @@ import java.security.Security;
  *
  * <p>The settings are read at the first look-up of the process.
  */
-final class NameCache {
+final class DnsCache {
   private static final String FOUND = "networkaddress.cache.ttl";
   private static final String NOT_FOUND = "networkaddress.cache.negative.ttl";
 
-  private NameCache() {}
+  private DnsCache() {}
 
   /** Disables the cache. This is for a standalone server, which owns the process. */
   static void disable() {

@@ -12,13 +12,13 @@ import java.nio.file.Path;
  * file system if there is one with enough space, and otherwise below {@code java.io.tmpdir}.
  * Simulated power failures do not affect them, so a real disk would only cost time.
  */
-final class ScratchFolders {
+final class ScratchDirectories {
   private static final Path MEMORY = Path.of("/dev/shm");
   private static final long AMPLE_BYTES = 1L << 30;
 
   private static final Path ROOT = root();
 
-  private ScratchFolders() {}
+  private ScratchDirectories() {}
 
   /** Creates an empty directory. */
   static Path create() throws IOException {

@@ -14,11 +14,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a range that does not fit into memory to a client of the gateway. Unlike {@link LongAnswer}
- * it announces no length, and reads a part only after the previous one has been written.
+ * Sends a range that does not fit into memory to a client of the gateway. Unlike {@link
+ * StreamedResponse} it announces no length, and reads a part only after the previous one has been
+ * written.
  */
 @OnLane("event loop of the connection")
-final class GatewayLongAnswer {
+final class GatewayStreamedResponse {
   private final EventLoopCall call;
   private final PartedResponseClient client;
   private final LongRangeResult range;
@@ -27,7 +28,7 @@ final class GatewayLongAnswer {
   /** The bytes of key-values that have not been read yet. */
   private long left;
 
-  GatewayLongAnswer(EventLoopCall call, PartedResponseClient client, LongRangeResult range) {
+  GatewayStreamedResponse(EventLoopCall call, PartedResponseClient client, LongRangeResult range) {
     this.call = call;
     this.client = client;
     this.range = range;
