@@ -33,6 +33,12 @@ final class CoreState {
   /** The weight of the entries between applied and handedOut. */
   long applyingBytes;
 
+  /** The weight of the entries that were handed out and are not durable here yet. */
+  long unloggedBytes;
+
+  /** See {@link Input.UnloggedLimit}. */
+  int unloggedBytesMax;
+
   /** Whether the content of stored entries is being read back, to be applied. */
   boolean readsBack;
 
@@ -82,6 +88,8 @@ final class CoreState {
     this.handedOut = other.handedOut;
     this.applied = other.applied;
     this.applyingBytes = other.applyingBytes;
+    this.unloggedBytes = other.unloggedBytes;
+    this.unloggedBytesMax = other.unloggedBytesMax;
     this.readsBack = other.readsBack;
     this.verified = other.verified;
     this.accepted = other.accepted;
@@ -202,6 +210,7 @@ final class CoreState {
     print.add(self).add(incarnation).add(term).add(vote).add(leader);
     print.add(commit).add(handedOut).add(applied).add(electionElapsed).add(electionTimeout);
     print.add(accepted < verified ? verified - accepted : 0).add(configuration).add(readsBack);
+    print.add(unloggedBytesMax);
     log.addTo(print);
     durability.addTo(print);
     reads.addTo(print);

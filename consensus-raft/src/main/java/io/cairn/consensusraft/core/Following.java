@@ -77,6 +77,7 @@ final class Following {
     state.handedOut = point.index();
     state.applied = point.index();
     state.applyingBytes = 0;
+    state.unloggedBytes = 0;
     state.configuration = point.configuration();
     state.out.installSnapshot(point);
     accept(leader, point.index());

@@ -53,6 +53,12 @@ public sealed interface Input {
   /** The persist with this token and all before it are durable. */
   record Persisted(long token) implements Input {}
 
+  /**
+   * Sets the weight of committed entries that may be handed out before they are durable on this
+   * member. It is 0 at the start.
+   */
+  record UnloggedLimit(int bytesMax) implements Input {}
+
   /** All entries up to this index have been applied. */
   record Applied(long index) implements Input {}
 

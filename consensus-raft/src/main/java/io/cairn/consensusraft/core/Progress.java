@@ -60,6 +60,9 @@ final class Progress {
   /** The commit index that the last append or commit notice carried. */
   long sentCommit;
 
+  /** The highest index whose commit the follower's own clients wait for. */
+  long awaited;
+
   /** The newest read-index round that the follower has confirmed. */
   long confirmedRound;
 
@@ -83,6 +86,7 @@ final class Progress {
     copy.mayRepeat = mayRepeat;
     copy.active = active;
     copy.sentCommit = sentCommit;
+    copy.awaited = awaited;
     copy.confirmedRound = confirmedRound;
     return copy;
   }
@@ -199,7 +203,7 @@ final class Progress {
         .add(paging)
         .add(due)
         .add(mayRepeat);
-    print.add(active).add(sentCommit).add(confirmedRound);
+    print.add(active).add(sentCommit).add(confirmedRound).add(Math.max(awaited, sentCommit));
     inflight.addTo(print);
   }
 }

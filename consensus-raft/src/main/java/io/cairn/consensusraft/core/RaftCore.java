@@ -89,6 +89,7 @@ public final class RaftCore {
       case Input.ReadsExpired expired -> state.reads.expired(expired.origins());
       case Input.Transfer transfer -> replication.transfer(transfer.to());
       case Input.Persisted persisted -> persisted(persisted.token());
+      case Input.UnloggedLimit limit -> state.unloggedBytesMax = limit.bytesMax();
       case Input.Applied done -> applied(done.index());
       case Input.ConfigurationApplied change -> configurationApplied(change);
       case Input.SnapshotDone done -> {
@@ -231,7 +232,15 @@ public final class RaftCore {
   }
 
   private void persisted(long token) {
+    // Entries up to the base were replaced by a snapshot, and are not counted.
+    long before = Math.max(loggedIndex(), state.log.base());
     state.durability.persisted(token);
+    for (long index = before + 1; index <= loggedIndex(); index++) {
+      state.unloggedBytes -= state.log.entry(index).weight();
+    }
+    if (before < state.applied) {
+      forgetApplied();
+    }
     elections.onPersisted();
     if (state.role instanceof Follower) {
       state.log.store(
@@ -251,14 +260,15 @@ public final class RaftCore {
     following.onApplied();
   }
 
-  /** Bounds the applied entries that stay in memory for followers that lack them. */
+  /** Bounds the applied, durable entries that stay in memory for followers that lack them. */
   private void forgetApplied() {
     boolean isSole = state.configuration.isSoleMember(state.self);
     int window = isSole ? 0 : state.settings.windowBytesMax();
-    state.log.trim(state.applied, window);
+    long done = Math.min(state.applied, state.durability.durable());
+    state.log.trim(done, window);
     // Entries that all followers hold are of no further use, except that a few of them help the
     // next leader.
-    state.log.trim(Math.min(state.applied, replication.heldByAll()), Math.min(SPARE_BYTES, window));
+    state.log.trim(Math.min(done, replication.heldByAll()), Math.min(SPARE_BYTES, window));
   }
 
   private void configurationApplied(Input.ConfigurationApplied change) {
@@ -276,17 +286,17 @@ public final class RaftCore {
   }
 
   private void handOutCommitted() {
-    // An entry must be durable here as well as committed, so that this member finds it again after
-    // a crash.
-    long to = Math.min(state.commit, state.durability.durable());
     boolean keepsWindow = !state.configuration.isSoleMember(state.self);
-    while (state.handedOut < to
+    while (isNextReady()
         && state.applyingBytes <= state.settings.applyBytesMax()
         && isInMemory(state.handedOut + 1)
         && mayHandOut(state.log.entry(state.handedOut + 1))) {
       state.handedOut++;
       Entry entry = state.log.entry(state.handedOut);
       state.applyingBytes += entry.weight();
+      if (state.handedOut > state.durability.durable()) {
+        state.unloggedBytes += entry.weight();
+      }
       if (state.role instanceof Leader leader && entry.term() == state.term) {
         leader.pendingBytes -= entry.weight();
       }
@@ -297,6 +307,22 @@ public final class RaftCore {
         state.log.replace(entry.withoutOrigin());
       }
     }
+  }
+
+  /**
+   * Whether the next entry is committed and need not wait for this member's disk. A command that is
+   * not durable here is durable on a quorum, so this member gets it back after a crash. Entries
+   * that change the membership always wait, and so do entries after a snapshot that the log has not
+   * recorded yet.
+   */
+  private boolean isNextReady() {
+    long next = state.handedOut + 1;
+    long durable = state.durability.durable();
+    return next <= state.commit
+        && (next <= durable
+            || (state.unloggedBytes < state.unloggedBytesMax
+                && durable >= state.log.base()
+                && state.log.kind(next) == EntryKind.COMMAND));
   }
 
   /**
@@ -340,9 +366,10 @@ public final class RaftCore {
 
   private void readIndexForOther(Message.ReadIndexRequest request) {
     long from = request.header().from();
-    if (!(state.role instanceof Leader) || state.configuration.find(from) == null) {
+    if (!(state.role instanceof Leader leader) || state.configuration.find(from) == null) {
       return;
     }
+    leader.awaitedBy(from, state.commit);
     // The follower was in this term after its reads began, and the leader is still in this term. If
     // the two form a quorum, no later term had a leader when the reads began. A read-index round
     // would prove nothing more.
@@ -440,9 +467,17 @@ public final class RaftCore {
     return state.durability.durable();
   }
 
+  /**
+   * The last entry that is both handed out and durable here. The state machine must not store a
+   * later state (O3).
+   */
+  public long loggedIndex() {
+    return Math.min(state.handedOut, state.durability.durable());
+  }
+
   /** Whether committed entries are held back until others have been applied. */
   public boolean awaitsApplied() {
-    return state.handedOut < Math.min(state.commit, state.durability.durable());
+    return isNextReady();
   }
 
   /** Whether a read-index round is in flight; later reads join the next one. */

@@ -319,6 +319,9 @@ final class Replication {
             origin);
     state.log.append(entry);
     leader.pendingBytes += entry.weight();
+    if (origin instanceof Forwarded forwarded) {
+      leader.awaitedBy(forwarded.member(), entry.index());
+    }
   }
 
   private boolean sendNext(Leader leader, Progress progress) {
@@ -341,10 +344,12 @@ final class Replication {
             : state.log.slice(progress.next, state.settings.appendBytesMax());
     if (entries.isEmpty() && !progress.due && progress.state == Progress.State.REPLICATE) {
       // Skip the commit notice while an append is unacknowledged: the response triggers a step that
-      // may send more. A follower that is about to be removed is the exception: it gets no further
-      // messages once the change is applied here.
+      // may send more. There are two exceptions. The follower's own clients may be
+      // waiting. A follower that is about to be removed gets no messages once that is applied here.
       if (progress.sentCommit < state.commit
-          && (progress.inflight.isEmpty() || leader.lastChange > state.applied)) {
+          && (progress.inflight.isEmpty()
+              || progress.sentCommit < progress.awaited
+              || leader.lastChange > state.applied)) {
         progress.sentCommit = state.commit;
         state.out.send(
             new Message.CommitNotice(

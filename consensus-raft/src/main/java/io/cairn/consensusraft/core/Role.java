@@ -104,6 +104,14 @@ sealed interface Role {
     /** The number of consecutive checks in which the applied index has not advanced. */
     int checksWithoutProgress;
 
+    /** Notes that clients of {@code member} wait until it knows that an entry is committed. */
+    void awaitedBy(long member, long index) {
+      Progress progress = find(member);
+      if (progress != null) {
+        progress.awaited = Math.max(progress.awaited, index);
+      }
+    }
+
     /** Begins to transfer leadership to {@code voter}. */
     void handOverTo(long voter) {
       transferTo = voter;

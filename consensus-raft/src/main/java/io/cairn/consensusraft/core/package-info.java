@@ -16,7 +16,7 @@
  *       grants, append acknowledgements and a candidate's vote requests always carry one.
  *   <li>O2 Persists complete in order. A failed one is final: the member stops.
  *   <li>O3 An entry is applied only when the core hands it out, which it does when the entry is
- *       committed and durable on this member.
+ *       committed. The state machine stores no state beyond {@code RaftCore.loggedIndex}.
  *   <li>O6 The effects of one step go to their lanes, in order, before the next step.
  * </ul>
  *

@@ -51,8 +51,7 @@ import org.jspecify.annotations.Nullable;
  * while this one continues.
  *
  * <p>The obligations to the core (O1-O3, O6) are kept by {@code DurableOutbox}, by {@code
- * LogPipeline}, which gets its work in the order of the effects, and by the core itself, which
- * hands out only entries that were reported as persisted.
+ * LogPipeline}, which gets its work in the order of the effects, and by {@code EarlyApply}.
  */
 @OnLane("raft")
 final class RaftLoop {
@@ -82,6 +81,7 @@ final class RaftLoop {
   private final Limits limits;
   private final @Nullable CoreObserver observer;
 
+  private final EarlyApply earlyApply;
   private final SlowDiskWatch slowDisk = new SlowDiskWatch();
   private final ReadWaiters reads = new ReadWaiters();
   private final List<Input> inputs = new ArrayList<>();
@@ -120,6 +120,7 @@ final class RaftLoop {
     this.observer = surroundings.observer();
     this.durableOutbox = new DurableOutbox(peers, observer);
     this.limits = limits;
+    this.earlyApply = new EarlyApply(core, machine);
     this.statusPublisher = new StatusPublisher(core);
     this.leadershipTransfer = new LeadershipTransfer(core, limits.electionNanos());
     this.own =
@@ -203,6 +204,7 @@ final class RaftLoop {
     if (isDue) {
       inputs.add(proposalBatcher.take());
     }
+    earlyApply.addConsent(inputs);
     run(inputs);
     inputs.clear();
     if (isDue) {
@@ -411,6 +413,7 @@ final class RaftLoop {
         own.watch(persist.entries());
       }
     }
+    earlyApply.stepped();
     if (!effects.apply().isEmpty()) {
       for (CommittedRun run : CommittedRun.split(effects.apply(), machine, inbox, own)) {
         logPipeline.onApply(() -> run.apply(membership));

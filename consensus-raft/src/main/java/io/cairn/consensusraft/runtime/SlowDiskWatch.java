@@ -9,9 +9,9 @@ import io.cairn.spi.environment.TimeSource;
 /**
  * Detects a leader whose log stays far behind those of a majority of other members.
  *
- * <p>Such a leader delays its own clients, because it applies only entries that it holds durably
- * (C1). As a follower it delays no other member. A disk that is as slow as the others is not
- * detected, because a transfer would gain nothing.
+ * <p>While its log is behind, every commit needs all of the other members of a quorum, and
+ * membership changes wait for its disk. A disk that is becoming slow may also stop altogether. A
+ * disk that is as slow as the others is not detected, because a transfer would gain nothing.
  */
 @OnLane("raft")
 final class SlowDiskWatch {

@@ -48,6 +48,8 @@ final class ClusterMachine implements StateMachine {
   private final List<String> applied;
   final List<Leadership> leaderships = new ArrayList<>();
   int installs;
+  boolean appliesEarly = true;
+  private long logged;
 
   /** Whether new transfers report that the state grows as fast as it is sent. */
   boolean sendsFallBehind;
@@ -71,9 +73,25 @@ final class ClusterMachine implements StateMachine {
     this.applied = new ArrayList<>(storage.durable.applied);
   }
 
-  /** Makes everything applied so far survive a crash. */
+  /** Makes everything applied so far survive a crash, unless the log is behind. */
   void barrier() {
-    storage.durable = new State(point, List.copyOf(applied));
+    if (point.index() <= logged) {
+      storage.durable = new State(point, List.copyOf(applied));
+    }
+  }
+
+  long logged() {
+    return logged;
+  }
+
+  @Override
+  public void logged(long index) {
+    logged = index;
+  }
+
+  @Override
+  public boolean appliesBeforeLogged() {
+    return appliesEarly;
   }
 
   AppliedPoint point() {

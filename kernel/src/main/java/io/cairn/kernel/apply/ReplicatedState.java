@@ -270,6 +270,16 @@ public final class ReplicatedState implements StateMachine {
     return flush.durableIndex();
   }
 
+  @Override
+  public boolean appliesBeforeLogged() {
+    return flush.canHoldMore();
+  }
+
+  @Override
+  public void logged(long index) {
+    flush.logged(index);
+  }
+
   /** Reports the counters of applying; waits for the current batch. */
   public synchronized void collect(MetricSink sink) {
     keys.collect(sink);

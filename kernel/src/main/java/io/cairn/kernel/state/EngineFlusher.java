@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * engine or in the consensus log, to be worth its cost. Only then may the log be truncated. A start
  * after a crash reads the entries after the last barrier into memory.
  *
+ * <p>A state is held back until the consensus log durably has its entries ({@link #logged}), so the
+ * engine is never ahead of the log. Its records may be committed earlier, like those of a large
+ * entry.
+ *
  * <p><b>Threads.</b> {@link #submit}, {@link #makeRoom} and {@link #flushAhead} are called by the
  * lane that publishes. Commits run on the flush lane. If the publishing lane is too far ahead it
  * makes a commit itself instead of waiting. A lock serializes commits.
@@ -45,18 +49,10 @@ public final class EngineFlusher implements FlushedEngine {
   private static final long ENTRY_BYTES = 64;
 
   /**
-   * The estimated memory of a small change, such as a lease grant, that is queued for the engine.
-   */
-  private static final long MUTATION_BYTES = 256;
-
-  /**
    * The delay of {@link #scheduleBarrier}. Under load, the barriers that are triggered by bytes are
    * more frequent.
    */
   private static final long BARRIER_DELAY_NANOS = 5_000_000_000L;
-
-  /** A published state, the small changes that came with it, and the size of their commands. */
-  private record Unit(State state, List<Mutation> mutations, long commandBytes, long sequence) {}
 
   private record Waiter(long sequence, CompletableFuture<Void> flushed) {}
 
@@ -70,7 +66,7 @@ public final class EngineFlusher implements FlushedEngine {
 
   // Guarded by `queue`: the units in order of publication, the callers that wait for them, and
   // their size.
-  private final ArrayDeque<Unit> queue = new ArrayDeque<>();
+  private final ArrayDeque<FlushUnit> queue = new ArrayDeque<>();
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private long submitted;
   private long queuedOperations;
@@ -81,10 +77,16 @@ public final class EngineFlusher implements FlushedEngine {
   private boolean timed;
   private State newest;
 
+  /** The last entry that the log holds durably; no limit unless the consensus engine sets one. */
+  private long loggedIndex = Long.MAX_VALUE;
+
+  /** Whether the latest commit has left units in the queue, because they are not logged yet. */
+  private boolean isHoldingBack;
+
   // Guarded by `commits`, which is held during engine calls and never taken under `queue`.
   private final Object commits = new Object();
   private StorageEngine engine;
-  private State committed;
+  private long committedIndex;
   private long bytesSinceBarrier;
   // Entries that leave no record, such as failed comparisons, take as much log space as others.
   private long logBytesSinceBarrier;
@@ -118,7 +120,7 @@ public final class EngineFlusher implements FlushedEngine {
     this.options = options;
     this.whenDamaged = whenDamaged;
     this.newest = recovered;
-    this.committed = recovered;
+    this.committedIndex = recovered.appliedIndex();
     // The state that an engine shows after a crash need not survive the next crash (S4). So the log
     // is kept until the first barrier, which is cheap here because nothing has been written yet.
     this.durableIndex = 0;
@@ -133,28 +135,51 @@ public final class EngineFlusher implements FlushedEngine {
    */
   public void submit(State state, List<Mutation> mutations, long commandBytes) {
     synchronized (queue) {
-      queue.add(new Unit(state, mutations, commandBytes, ++submitted));
-      queuedOperations += mutations.size() + state.revision() - newest.revision();
-      if (!mutations.isEmpty()) {
-        countMutations(mutations);
-      }
+      FlushUnit unit = FlushUnit.of(state, newest.revision(), mutations, commandBytes, ++submitted);
+      queue.add(unit);
+      count(unit, 1);
       newest = state;
-      if (queuedOperations >= options.operations() || recent.unflushedBytes() >= options.bytes()) {
-        requestFlush();
-      } else if (!timed) {
-        timed = true;
-        var _ = scheduler.after(options.millis() * 1_000_000L, lane, this::runTimed);
+      scheduleFlush();
+    }
+  }
+
+  /** Adds a unit to the size of the queue, or subtracts it. The caller holds the queue's lock. */
+  @SuppressWarnings("NonAtomicVolatileUpdate")
+  private void count(FlushUnit unit, int sign) {
+    queuedOperations += sign * unit.operations();
+    if (unit.mutationBytes() != 0) {
+      queuedMutationBytes += sign * unit.mutationBytes();
+    }
+  }
+
+  /** Requests a commit, at once if enough is queued. The caller holds the queue's lock. */
+  private void scheduleFlush() {
+    if (queuedOperations >= options.operations() || recent.unflushedBytes() >= options.bytes()) {
+      requestFlush();
+    } else if (!timed) {
+      timed = true;
+      var _ = scheduler.after(options.millis() * 1_000_000L, lane, this::runTimed);
+    }
+  }
+
+  /** Allows commits of the states up to the entry at {@code index}. Any thread. */
+  public void logged(long index) {
+    synchronized (queue) {
+      loggedIndex = index;
+      if (isHoldingBack) {
+        isHoldingBack = false;
+        if (waiters.isEmpty()) {
+          scheduleFlush();
+        } else {
+          requestFlush();
+        }
       }
     }
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Written under the lock of the queue only.
-  private void countMutations(List<Mutation> more) {
-    long bytes = MUTATION_BYTES * more.size();
-    for (Mutation mutation : more) {
-      bytes += mutation instanceof Mutation.Put put ? put.value().length() : 0;
-    }
-    queuedMutationBytes += bytes;
+  /** Whether there is room for more states that have to wait for {@link #logged}. Any thread. */
+  public boolean canHoldMore() {
+    return queuedMutationBytes <= options.unflushedBytesMax();
   }
 
   /** Commits to the engine on the calling lane while the unflushed bytes exceed the bound. */
@@ -173,8 +198,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Commits on the calling lane everything that was published, and then the records of {@code
-   * unpublished}, whose state is not published yet.
+   * Commits on the calling lane the states that are published and logged, and then all further
+   * records of {@code unpublished}.
    */
   @OnLane("apply")
   public void flushAhead(RecentView unpublished) {
@@ -259,7 +284,7 @@ public final class EngineFlusher implements FlushedEngine {
     synchronized (commits) {
       State state = installed.get();
       engine = state.store().engine();
-      committed = state;
+      committedIndex = state.appliedIndex();
       durableIndex = state.appliedIndex();
       bytesSinceBarrier = 0;
       logBytesSinceBarrier = 0;
@@ -332,17 +357,20 @@ public final class EngineFlusher implements FlushedEngine {
     release(done);
   }
 
-  /** Commits the queued batches. The caller holds the commit lock. */
+  /** Commits the queued batches that are logged. The caller holds the commit lock. */
   private void commitQueued() {
-    List<Unit> units;
+    List<FlushUnit> units = new ArrayList<>();
+    RecentView records;
     synchronized (queue) {
-      units = new ArrayList<>(queue);
-      queue.clear();
-      queuedOperations = 0;
-      queuedMutationBytes = 0;
+      while (!queue.isEmpty() && queue.getFirst().appliedIndex() <= loggedIndex) {
+        units.add(queue.removeFirst());
+        count(units.getLast(), -1);
+      }
+      isHoldingBack = !queue.isEmpty();
+      records = newest.recent();
     }
     if (!units.isEmpty()) {
-      commit(units);
+      commit(units, records);
       flushedSequence = units.getLast().sequence();
     }
   }
@@ -362,15 +390,14 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  private void commit(List<Unit> units) {
-    State last = units.getLast().state();
-    RecentCursor cursor = last.recent().fromPosition(recent.flushedPosition());
-    EngineBatch batch = new EngineBatch();
+  private void commit(List<FlushUnit> units, RecentView records) {
     long position = recent.flushedPosition();
+    RecentCursor cursor = records.fromPosition(Math.min(position, records.end()));
+    EngineBatch batch = new EngineBatch();
     // The newest state whose changes are all in this batch or in earlier batches.
-    @Nullable State whole = null;
-    for (Unit unit : units) {
-      while (position < unit.state().recent().end()) {
+    @Nullable FlushUnit whole = null;
+    for (FlushUnit unit : units) {
+      while (position < unit.end()) {
         if (batch.isFull()) {
           batch.commit(whole, position);
           whole = null;
@@ -381,7 +408,7 @@ public final class EngineFlusher implements FlushedEngine {
       }
       unit.mutations().forEach(batch.mutations::add);
       logBytesSinceBarrier += unit.commandBytes();
-      whole = unit.state();
+      whole = unit;
       if (batch.isFull()) {
         batch.commit(whole, position);
         whole = null;
@@ -397,7 +424,7 @@ public final class EngineFlusher implements FlushedEngine {
       engine.barrier();
       bytesSinceBarrier = 0;
       logBytesSinceBarrier = 0;
-      durableIndex = committed.appliedIndex();
+      durableIndex = committedIndex;
       countBarrier();
     }
   }
@@ -425,18 +452,18 @@ public final class EngineFlusher implements FlushedEngine {
     }
 
     /** Commits up to {@code position}; {@code state} is null within a unit that is split. */
-    void commit(@Nullable State state, long position) {
+    void commit(@Nullable FlushUnit state, long position) {
       bytesSinceBarrier += mutations.recordBytes() + ENTRY_BYTES;
       if (state != null) {
         addMeta(mutations, state);
-        long entryBytes = ENTRY_BYTES * (state.appliedIndex() - committed.appliedIndex());
+        long entryBytes = ENTRY_BYTES * (state.appliedIndex() - committedIndex);
         bytesSinceBarrier += entryBytes;
         logBytesSinceBarrier += entryBytes;
       }
       engine.commit(mutations);
       recent.flushed(position);
       if (state != null) {
-        committed = state;
+        committedIndex = state.appliedIndex();
       }
       mutations.clear();
       if (state != null
@@ -446,7 +473,7 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  private static void addMeta(List<Mutation> mutations, State state) {
+  private static void addMeta(List<Mutation> mutations, FlushUnit state) {
     mutations.add(number(Tables.APPLIED_INDEX, state.appliedIndex()));
     mutations.add(number(Tables.APPLIED_TERM, state.appliedTerm()));
     mutations.add(number(Tables.REVISION, state.revision()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
@@ -93,6 +94,57 @@ final class EngineFlusherTest {
       assertThat(before).isLessThanOrEqualTo(400);
       assertThat(afterPuts).isEqualTo(500);
       assertThat(records(world)).isEqualTo(900);
+    }
+  }
+
+  @Test
+  void statesWaitForTheLogButTheirRecordsCanMakeRoom() {
+    try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
+      StateMachine machine = world.consensus().machine();
+      world.time.passMillis(200);
+      long logged = machine.appliedPoint().index();
+      machine.logged(logged);
+
+      put(world, 100, 100);
+      var _ = world.kernel().lease().grant(Caller.LOCAL, 1, 1_000);
+      world.time.passMillis(1_000);
+
+      assertThat(records(world)).isGreaterThan(50);
+      assertThat(storedIndex(world)).isEqualTo(logged);
+      assertThat(rows(world, Tables.LEASES)).isZero();
+
+      machine.logged(logged + 30);
+      world.time.passMillis(100);
+      assertThat(storedIndex(world)).isEqualTo(logged + 30);
+
+      world.crash(world.engine().commits());
+      world.time.passMillis(1_000);
+      assertThat(records(world)).isEqualTo(100);
+      assertThat(rows(world, Tables.LEASES)).isOne();
+    }
+  }
+
+  @Test
+  void changesThatWaitForTheLogAreBounded() {
+    try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
+      StateMachine machine = world.consensus().machine();
+      machine.logged(machine.appliedPoint().index());
+      assertThat(machine.appliesBeforeLogged()).isTrue();
+
+      for (int id = 1; id <= 20; id++) {
+        var _ = world.kernel().lease().grant(Caller.LOCAL, id, 1_000);
+      }
+      assertThat(machine.appliesBeforeLogged()).isFalse();
+
+      machine.logged(machine.appliedPoint().index());
+      world.time.passMillis(100);
+      assertThat(machine.appliesBeforeLogged()).isTrue();
+    }
+  }
+
+  private static long storedIndex(KernelWorld world) {
+    try (StorageView view = world.engine().view()) {
+      return StoredNumbers.of(view).appliedIndex();
     }
   }
 

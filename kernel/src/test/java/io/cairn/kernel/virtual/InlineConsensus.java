@@ -215,7 +215,7 @@ public final class InlineConsensus implements Consensus {
     stopped = true;
   }
 
-  private StateMachine machine() {
+  public StateMachine machine() {
     if (machine == null) {
       throw new IllegalStateException("start comes first");
     }

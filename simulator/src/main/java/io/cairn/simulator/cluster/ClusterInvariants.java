@@ -75,7 +75,11 @@ public final class ClusterInvariants {
         "C1",
         () -> member + " applies entry " + entry.index() + " after " + member.lastApplied());
     queue.fold(entry.index() * 31 + entry.term());
-    member.log().applies(entry.index(), entry.term());
+    if (!member.log().keeps(entry.index(), entry.term())) {
+      check(
+          !change, "O3", () -> member + " applies change " + entry.index() + ", which it may lose");
+      coverageCounters.count("entries applied before they are logged");
+    }
     if (entry.index() > log.size()) {
       check(
           entry.index() == log.size() + 1,
@@ -148,6 +152,10 @@ public final class ClusterInvariants {
   /** Checks the state that a member commits to its engine as of an entry. */
   void stores(
       SimulatedMember member, long applied, long term, long revision, long compactRevision) {
+    check(
+        member.log().keeps(applied, term),
+        "O3",
+        () -> member + " stores entry " + applied + ", which its log may lose");
     Shown known = shown.get(applied);
     check(
         applied <= log.size() && (applied == 0 || log.get((int) applied - 1).term() == term),

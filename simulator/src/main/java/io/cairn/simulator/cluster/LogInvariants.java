@@ -365,13 +365,10 @@ public final class LogInvariants {
           () -> member + " sends a message that its durable state does not support: " + message);
     }
 
-    /** O3: an applied entry must survive a crash. */
-    void applies(long index, long term) {
+    /** Whether the entry survives a crash, as far as the consensus engine shows that. */
+    boolean keeps(long index, long term) {
       settle();
-      check(
-          !seen || durable.holds(index, term),
-          "O3",
-          () -> member + " applies entry " + index + " of term " + term + ", which it may lose");
+      return !seen || durable.holds(index, term);
     }
   }
 }

@@ -280,5 +280,15 @@ final class ObservedConsensus implements Consensus {
     public long durableIndex() {
       return machine.durableIndex();
     }
+
+    @Override
+    public boolean appliesBeforeLogged() {
+      return machine.appliesBeforeLogged();
+    }
+
+    @Override
+    public void logged(long index) {
+      machine.logged(index);
+    }
   }
 }

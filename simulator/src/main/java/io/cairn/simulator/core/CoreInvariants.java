@@ -194,8 +194,12 @@ final class CoreInvariants {
       committed(member, index);
     }
     for (Entry entry : effects.apply()) {
-      check(
-          member.holdsDurably(entry), () -> "O3 " + name + " applies an entry that is not durable");
+      if (!member.holdsDurably(entry)) {
+        check(
+            entry.index() > core.loggedIndex() && entry.kind() == EntryKind.COMMAND,
+            () -> "O3 " + name + " takes an entry for durable that is not");
+        reach("applied before it is logged");
+      }
     }
     effects.dropped().forEach(dropped -> reach("dropped " + dropped.reason()));
     effects

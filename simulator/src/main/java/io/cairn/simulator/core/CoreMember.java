@@ -185,9 +185,11 @@ final class CoreMember {
     diskLog.tailMap(lastIndex, false).clear();
   }
 
-  /** Makes the state of the state machine survive a crash. */
+  /** Makes the state of the state machine survive a crash, unless the log is behind it. */
   void barrier() {
-    engine = state;
+    if (core == null || state.index() <= core.loggedIndex()) {
+      engine = state;
+    }
   }
 
   void cutLog(long index) {

@@ -193,9 +193,7 @@ public final class RandomCluster {
   private void hold(CoreMember member) {
     member.holdPersist = dice.below(2) == 0;
     member.holdApply = dice.below(2) == 0;
-    if (member.isUp()) {
-      member.step(List.of());
-    }
+    member.step(new Input.UnloggedLimit(100 * dice.below(4)));
   }
 
   private void cutLog(CoreMember member) {

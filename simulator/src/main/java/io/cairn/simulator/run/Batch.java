@@ -39,6 +39,7 @@ public final class Batch {
           "directories rolled back",
           "directories wiped",
           "engines that lost commits",
+          "entries applied before they are logged",
           "entries of an older term applied",
           "events of watches checked",
           "fault bad-disk",

@@ -8,10 +8,9 @@ import java.util.List;
 /**
  * Applies committed entries in order (C1, C2, C9).
  *
- * <p><b>Threads.</b> The apply lane, except {@link #durableIndex}, which any thread may call, and
- * snapshots, which have a separate lane. <b>Blocking.</b> Applying may wait when unflushed state
- * has reached its bound. <b>Failure.</b> Applying must handle every entry: any exception terminates
- * the process.
+ * <p><b>Threads.</b> The apply lane, except for the methods that name another one. <b>Blocking.</b>
+ * Applying may wait when unflushed state has reached its bound. <b>Failure.</b> Applying must
+ * handle every entry: any exception terminates the process.
  */
 @OnLane("apply")
 public interface StateMachine {
@@ -51,4 +50,22 @@ public interface StateMachine {
   /** The highest index whose effects survive a power cut without the log (C10). */
   @OnLane("any")
   long durableIndex();
+
+  /**
+   * Whether this state machine currently accepts committed commands that this member's log does not
+   * hold durably yet (C1). It then stores no state beyond the index of {@link #logged}. The engine
+   * asks often, so the call must be cheap.
+   */
+  @OnLane("any")
+  default boolean appliesBeforeLogged() {
+    return false;
+  }
+
+  /**
+   * Reports that this member's log durably holds the committed entries up to {@code index}. An
+   * engine that uses {@link #appliesBeforeLogged} calls this before its first {@link #apply}, and
+   * whenever the index grows. Must not block.
+   */
+  @OnLane("any")
+  default void logged(long index) {}
 }

@@ -10,8 +10,10 @@
  *
  * <ul>
  *   <li>C1 An entry is handed to {@code apply} only when it is committed and durable in this
- *       member's log, also in a cluster of one. Entries come in index order without gaps or
- *       repetition, beginning after the applied point that the state machine named at start.
+ *       member's log, also in a cluster of one. A committed command may come earlier if the state
+ *       machine {@linkplain io.cairn.spi.consensus.StateMachine#appliesBeforeLogged accepts that}.
+ *       Entries come in index order without gaps or repetition, beginning after the applied point
+ *       that the state machine named at start.
  *   <li>C2 All members apply the same entry at the same index.
  *   <li>C3 A proposal enters the log at most once. On the member that proposed it, and only there,
  *       its object is returned in the entry; or {@link io.cairn.spi.consensus.Proposal#dropped} is

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.state;
+
+import io.cairn.spi.storage.Mutation;
+import java.util.List;
+
+/**
+ * A published state that waits for the engine. It does not refer to the state's records, which may
+ * be flushed and dropped while the unit is held back.
+ *
+ * @param end the position in the recent log at which the state's records end
+ * @param mutations the small changes since the previous state
+ * @param commandBytes the size of the commands since the previous state
+ * @param operations the number of revisions and mutations since the previous state
+ * @param mutationBytes the estimated memory of the mutations
+ */
+record FlushUnit(
+    long appliedIndex,
+    long appliedTerm,
+    long revision,
+    long compactRevision,
+    long end,
+    List<Mutation> mutations,
+    long commandBytes,
+    long operations,
+    long mutationBytes,
+    long sequence) {
+  /** The estimated memory of a small change, such as a lease grant, without its value. */
+  private static final long MUTATION_BYTES = 256;
+
+  static FlushUnit of(
+      State state,
+      long previousRevision,
+      List<Mutation> mutations,
+      long commandBytes,
+      long sequence) {
+    long mutationBytes = MUTATION_BYTES * mutations.size();
+    for (Mutation mutation : mutations) {
+      mutationBytes += mutation instanceof Mutation.Put put ? put.value().length() : 0;
+    }
+    return new FlushUnit(
+        state.appliedIndex(),
+        state.appliedTerm(),
+        state.revision(),
+        state.compactRevision(),
+        state.recent().end(),
+        mutations,
+        commandBytes,
+        mutations.size() + state.revision() - previousRevision,
+        mutationBytes,
+        sequence);
+  }
+}
