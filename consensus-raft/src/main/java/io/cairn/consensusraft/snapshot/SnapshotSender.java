@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("snapshot")
 final class SnapshotSender {
   static final int SENDING_MAX = 2;
-  static final int UNACKNOWLEDGED_MAX = 16;
+  static final int UNACKNOWLEDGED_MAX = 8;
 
   /**
    * The maximum unacknowledged bytes. Only parts with large values reach it: each part holds at
@@ -195,7 +195,7 @@ final class SnapshotSender {
     long now = time.nanos();
     if (!source.fallsBehind()) {
       // An unthrottled transfer must not lengthen the pauses of another transfer.
-      transferThrottle.sent(frame.length(), begun, now);
+      transferThrottle.sent(frame.length(), begun);
     }
     outgoingTransfer.sent(frame, now);
     snapshotMessenger.send(outgoingTransfer.member, frame);

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * to them on their lane, and checks their transfers for timeouts as long as there are any.
  *
  * <p><b>Bounds.</b> One snapshot comes in at a time and {@link SnapshotSender#SENDING_MAX} go out,
- * each with at most {@link SnapshotSender#UNANSWERED_MAX} parts in flight, which is less than the
- * network queues.
+ * each with at most {@link SnapshotSender#UNACKNOWLEDGED_MAX} parts in flight, which is less than
+ * the network queues.
  */
 @ThreadSafe
 public final class SnapshotTransfers {

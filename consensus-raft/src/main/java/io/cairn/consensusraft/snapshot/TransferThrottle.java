@@ -4,14 +4,11 @@ package io.cairn.consensusraft.snapshot;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Paces outgoing snapshots. After each part the sender pauses for as long as the part took to
- * produce. If clients need the processors or the disk, a part takes longer and the pauses grow with
- * it. On an idle member only the maximum rate limits the transfer.
+ * Limits the rate of all outgoing snapshots together. Time that a part takes to produce counts
+ * towards its share.
  */
 @OnLane("snapshot")
 final class TransferThrottle {
-  /** The longest pause, as a multiple of a part's time at the maximum rate. */
-  static final int PAUSE_MAX = 32;
 
   private static final double SECOND = 1e9;
 
@@ -23,7 +20,7 @@ final class TransferThrottle {
   /**
    * A throttle.
    *
-   * @param bytesPerSecondMax 0 for neither limit nor pauses
+   * @param bytesPerSecondMax 0 for no limit
    */
   TransferThrottle(long bytesPerSecondMax, long now) {
     this.bytesPerSecondMax = bytesPerSecondMax;
@@ -35,14 +32,11 @@ final class TransferThrottle {
     return nextNanos - now;
   }
 
-  /**
-   * Accounts for a part of {@code bytes} that was produced between {@code begun} and {@code now}.
-   */
-  void sent(long bytes, long begun, long now) {
+  /** Accounts for a part of {@code bytes} whose production began at {@code begun}. */
+  void sent(long bytes, long begun) {
     if (bytesPerSecondMax > 0) {
-      double bound = bytes * SECOND / bytesPerSecondMax;
-      double pause = Math.clamp((double) (now - begun), bound, PAUSE_MAX * bound);
-      nextNanos = now + Math.max(0, waitNanos(now)) + (long) pause;
+      long share = (long) (bytes * SECOND / bytesPerSecondMax);
+      nextNanos = begun + Math.max(0, waitNanos(begun)) + share;
     }
   }
 }

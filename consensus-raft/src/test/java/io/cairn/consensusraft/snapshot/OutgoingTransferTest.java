@@ -21,7 +21,7 @@ final class OutgoingTransferTest {
 
   @Test
   void usualPartsAreBoundedByNumber() {
-    assertThat(partsUntilFull(128 << 10)).isEqualTo(16);
+    assertThat(partsUntilFull(128 << 10)).isEqualTo(SnapshotSender.UNACKNOWLEDGED_MAX);
   }
 
   /** Sixteen of them would take a large part of the heap, and overflow the network's queue. */

@@ -23,7 +23,7 @@ final class TransferThrottleTest {
   void rateIsLimitedWhenWorkTakesNoTime() {
     long now = LATER;
     for (int i = 0; i < 10; i++) {
-      transferThrottle.sent(1_000, now, now);
+      transferThrottle.sent(1_000, now);
       now += transferThrottle.waitNanos(now);
     }
 
@@ -32,29 +32,22 @@ final class TransferThrottleTest {
 
   @Test
   void partsSentEarlyAreCounted() {
-    transferThrottle.sent(1_000, LATER, LATER);
-    transferThrottle.sent(1_000, LATER, LATER);
+    transferThrottle.sent(1_000, LATER);
+    transferThrottle.sent(1_000, LATER);
 
     assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(2 * MILLI);
   }
 
   @Test
-  void pausesGrowWithWork() {
-    transferThrottle.sent(1_000, LATER - 3 * MILLI, LATER);
+  void slowPartIsFollowedAtOnce() {
+    transferThrottle.sent(1_000, LATER - 3 * MILLI);
 
-    assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(3 * MILLI);
-  }
-
-  @Test
-  void pausesAreBoundedAfterSlowWork() {
-    transferThrottle.sent(1_000, 0, LATER);
-
-    assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(TransferThrottle.PAUSE_MAX * MILLI);
+    assertThat(transferThrottle.waitNanos(LATER)).isNotPositive();
   }
 
   @Test
   void unusedRateIsNotMadeUpFor() {
-    transferThrottle.sent(1_000, LATER, LATER);
+    transferThrottle.sent(1_000, LATER);
 
     assertThat(transferThrottle.waitNanos(LATER)).isEqualTo(MILLI);
   }
@@ -63,8 +56,8 @@ final class TransferThrottleTest {
   void unlimitedTransferNeverPauses() {
     TransferThrottle unbounded = new TransferThrottle(0, 0);
 
-    unbounded.sent(1 << 20, 0, 5 * MILLI);
+    unbounded.sent(1 << 20, 0);
 
-    assertThat(unbounded.waitNanos(5 * MILLI)).isNotPositive();
+    assertThat(unbounded.waitNanos(0)).isNotPositive();
   }
 }

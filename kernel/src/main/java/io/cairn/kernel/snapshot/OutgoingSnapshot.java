@@ -41,7 +41,7 @@ final class OutgoingSnapshot implements SnapshotSource {
    * would fill: a member that sends parts of a megabyte collects its whole heap several times a
    * second.
    */
-  static final int PART_BYTES = 128 << 10;
+  static final int PART_BYTES = 256 << 10;
 
   /** The bytes that one call reads in the survivors stage. The resulting parts are much smaller. */
   private static final long SCAN_BYTES = 4 << 20;
