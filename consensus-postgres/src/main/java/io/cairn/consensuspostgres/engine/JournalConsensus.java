@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class JournalConsensus implements Consensus, MetricSource, HealthCheck {
   /** The minimum segment size at which a server stores a snapshot. */
-  public static final long SEGMENT_BYTES_MIN = 64 << 20;
+  public static final long SEGMENT_BYTES_MIN = 16 << 20;
 
   /** The surroundings of the engine. The disk is the member's data directory. */
   public record Environment(

@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,6 +147,37 @@ final class JournalIT {
     assertThat(server.query("SELECT pg_relation_size('" + schema + ".log_0')")).isEqualTo("0");
     client.held = 1;
     assertThat(texts(client.read())).containsExactly("new");
+  }
+
+  @Test
+  void exchangeReadsFewPagesAgainAfterALongTransaction() throws Exception {
+    get(client(1).send(append("first")));
+    server.execute(
+        """
+        DO $$ BEGIN FOR i IN 1..2500 LOOP
+          UPDATE %1$s.head SET term = term; UPDATE %1$s.members SET held = held;
+        END LOOP; END $$
+        """
+            .formatted(schema));
+    server.execute("VACUUM %1$s.head, %1$s.members".formatted(schema));
+
+    try (Connection connection = server.connect("store");
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      statement.execute(
+          "SELECT %s.exchange(%d, 1, 2, 1, 1, 0, 0, 1, 1, 1, false, 0, 0, 'x')"
+              .formatted(schema, CLUSTER));
+      for (String table : List.of(schema + ".head", schema + ".members")) {
+        try (ResultSet pages =
+            statement.executeQuery(
+                "SELECT pg_relation_size('%1$s') / 8192, pg_stat_get_xact_blocks_fetched('%1$s'::regclass)"
+                    .formatted(table))) {
+          assertThat(pages.next()).isTrue();
+          assertThat(pages.getLong(1)).as("pages of %s", table).isGreaterThan(30);
+          assertThat(pages.getLong(2)).as("pages read from %s", table).isBetween(1L, 15L);
+        }
+      }
+    }
   }
 
   @Test
