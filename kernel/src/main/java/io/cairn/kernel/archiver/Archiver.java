@@ -3,27 +3,22 @@ package io.cairn.kernel.archiver;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.kernel.archive.Point;
-import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.SegmentWriter;
 import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.ServiceContext;
-import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the archive while this member leads. Each term of leadership has its own state. */
@@ -95,8 +90,7 @@ public final class Archiver {
   /** Finds the cluster's timeline and the end of its deltas, and then starts the uploads. */
   @OnLane("archive")
   private final class Term {
-    /** The search for the end of the deltas begins this many entries before the applied index. */
-    private static final int SEARCH_ENTRIES = 1024;
+    
 
     private final long number;
     private final Worker worker = new Worker(sources, lane, status, ArchiveStatus.Activity.DELTA);
@@ -109,10 +103,11 @@ public final class Archiver {
     }
 
     void begin() {
-      worker.when(
-          sources.context().barrier().pass().thenCompose(_ -> sources.flushed().flush()),
-          this::readTimeline,
-          this::begin);
+      worker.when(flushCommitted(), this::readTimeline, this::begin);
+    }
+
+    private CompletionStage<Void> flushCommitted() {
+      return sources.context().barrier().pass().thenCompose(_ -> sources.flushed().flush());
     }
 
     void end() {
@@ -153,42 +148,30 @@ public final class Archiver {
     }
 
     private void findHead(Timeline timeline) throws IOException {
-      AtomicReference<@Nullable Segment> newest = new AtomicReference<>();
-      long from = sources.state().appliedIndex();
-      long step = Scale.count(SEARCH_ENTRIES);
-      do {
-        from = Math.max(0, from - step);
-        step *= 8;
-        timeline.listSegments(
-            Segment.DELTAS,
-            from,
-            delta -> {
-              newest.set(delta);
-              return true;
-            });
-      } while (newest.get() == null && from > 0);
+      ArchiveEnd end = ArchiveEnd.find(timeline, sources.state().appliedIndex());
       // After this barrier, the member has applied everything that its cluster can have archived.
-      worker.when(
-          sources.context().barrier().pass(), () -> resume(timeline, newest.get()), this::begin);
+      worker.when(flushCommitted(), () -> resume(timeline, end), this::begin);
     }
 
-    private void resume(Timeline timeline, @Nullable Segment head) {
-      State state = sources.state();
+    private void resume(Timeline timeline, ArchiveEnd end) {
       EventLog log = sources.context().log();
-      if (head != null && !head.to().isWithin(new Point(state.appliedIndex(), state.revision()))) {
+      boolean continues;
+      try (StorageView view = sources.flushed().engine().view()) {
+        continues = end.isPartOf(view);
+      }
+      if (!continues) {
         log.warn(
-            "the archive is ahead of this cluster, whose data may be a copy; starting a new"
-                + " timeline",
+            "the archive has changes that this cluster lacks, because the cluster's data is a copy or has lost writes; starting a new timeline",
             field("former-timeline", timeline.name()),
-            field("archived-revision", head.to().revision()),
-            field("revision", state.revision()));
+            field("archived-revision", end.revision()),
+            field("revision", sources.state().revision()));
         drawTimeline();
         return;
       }
       log.info(
           "archiving",
           field("timeline", timeline.name()),
-          field("archived-revision", head == null ? 0 : head.to().revision()),
+          field("archived-revision", end.revision()),
           field("key-id", options.keys().toString()));
       BaseKeeper keeper =
           new BaseKeeper(
@@ -201,8 +184,7 @@ public final class Archiver {
               records,
               worker,
               status,
-              keeper::wake,
-              head);
+              keeper::wake, end.delta());
       worker.run(deltas::round);
     }
   }

@@ -341,6 +341,30 @@ final class ArchiverTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void clusterThatHasReusedArchivedRevisionsStartsAnotherTimeline(boolean deletes) throws IOException {
+    member.start().put("key", "common");
+    member.settle();
+
+    try (ArchivingMember copy = member.copy(2)) {
+      if (deletes) {
+        member.delete(KeyRange.ALL);
+      } else {
+        member.put("key", "lost");
+      }
+      member.settle();
+      Map<String, Bytes> before = new TreeMap<>(member.store.objects());
+      failAll();
+      copy.start().put("key", "diverged");
+      copy.put("key", "ahead");
+      member.store.heal();
+      copy.time.passMillis(20_000);
+
+      assertOnlyAnotherTimelineWasAdded(before);
+    }
+  }
+
   private void assertOnlyAnotherTimelineWasAdded(Map<String, Bytes> before) throws IOException {
     String first = before.keySet().iterator().next();
     String timeline = first.substring(0, first.indexOf('/'));

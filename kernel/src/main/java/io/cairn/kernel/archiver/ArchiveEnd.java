@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.archiver;
+
+import io.cairn.kernel.archive.DamagedObjectException;
+import io.cairn.kernel.archive.Item;
+import io.cairn.kernel.archive.ItemFormat;
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.records.RecordFormat;
+import io.cairn.kernel.state.StoredNumbers;
+import io.cairn.kernel.state.Tables;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.WireCursor;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of a timeline's deltas. A new leader continues there if the deltas are a part of its own
+ * history.
+ *
+ * <p>They are not if its data is a copy, or if its log has lost entries in a fail-over of the
+ * database. Such a cluster reuses revisions, so a comparison of numbers is not enough.
+ *
+ * @param delta the newest delta, or null if there is none
+ * @param record the newest record, or null if it could not be found
+ */
+record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
+  /** The search for the end begins this many entries before the applied index. */
+  private static final int SEARCH_ENTRIES = 1024;
+
+  private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
+
+  /** Searches {@code timeline} backwards from {@code appliedIndex}. This blocks on the object store. */
+  static ArchiveEnd find(Timeline timeline, long appliedIndex) throws IOException {
+    AtomicReference<@Nullable Segment> newest = new AtomicReference<>();
+    AtomicReference<@Nullable Segment> withRecords = new AtomicReference<>();
+    long from = appliedIndex;
+    long step = Scale.count(SEARCH_ENTRIES);
+    do {
+      from = Math.max(0, from - step);
+      step *= 8;
+      timeline.listSegments(
+          Segment.DELTAS,
+          from,
+          delta -> {
+            newest.set(delta);
+            if (delta.to().revision() > delta.from().revision()) {
+              withRecords.set(delta);
+            }
+            return true;
+          });
+    } while (newest.get() == null && from > 0);
+    Segment written = withRecords.get();
+    return new ArchiveEnd(newest.get(), written == null ? null : findLastRecord(timeline, written));
+  }
+
+  /** The revision at the end, or 0 if there are no deltas. */
+  long revision() {
+    return delta == null ? 0 : delta.to().revision();
+  }
+
+  /** Whether the history in {@code view} passes through this end. */
+  boolean isPartOf(StorageView view) {
+    StoredNumbers stored = StoredNumbers.of(view);
+    if (delta != null && !delta.to().isWithin(new Point(stored.appliedIndex(), stored.revision()))) {
+      return false;
+    }
+    Item.KeyChange archived = record;
+    if (archived == null) {
+      return true;
+    }
+    Bytes key = archived.at().encode();
+    // Only a compaction explains a missing record.
+    boolean[] matches = {archived.at().main() <= stored.compactRevision()};
+    view.get(
+        Tables.REVISIONS,
+        List.of(key),
+        (_, value) -> matches[0] = FORMAT.open(key, value).equals(archived.record()));
+    return matches[0];
+  }
+
+  private static Item.@Nullable KeyChange findLastRecord(Timeline timeline, Segment delta)
+      throws IOException {
+    Item.KeyChange last = null;
+    try {
+      for (WireCursor items = new WireCursor(timeline.read(delta.name())); items.hasMore(); ) {
+        if (ItemFormat.read(items) instanceof Item.KeyChange change) {
+          last = change;
+        }
+      }
+    } catch (DamagedObjectException | IllegalArgumentException _) {
+      return null; // The object may have a former key. That must not keep the archive from growing.
+    }
+    return last == null ? null : new Item.KeyChange(last.at(), last.record().compact());
+  }
+}
