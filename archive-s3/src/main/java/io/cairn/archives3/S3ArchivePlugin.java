@@ -18,6 +18,7 @@ public final class S3ArchivePlugin implements ArchivePlugin {
   static final String REGION = "archive-s3-region";
   static final String ADDRESSING = "archive-s3-addressing";
   static final String CREDENTIALS_FILE = "archive-s3-credentials-file";
+  static final String CA_FILE = "archive-s3-ca-file";
 
   /** Called by distributions and by the service loader. */
   public S3ArchivePlugin() {}
@@ -42,7 +43,8 @@ public final class S3ArchivePlugin implements ArchivePlugin {
             "auto",
             "Where requests name the bucket: path, virtual-host or auto."),
         Option.text(
-            CREDENTIALS_FILE, "AWS credentials file; by default, the AWS credential chain."));
+            CREDENTIALS_FILE, "AWS credentials file; by default, the AWS credential chain."),
+        Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the public CAs."));
   }
 
   @Override
@@ -58,6 +60,14 @@ public final class S3ArchivePlugin implements ArchivePlugin {
     if (!settings.text(ENDPOINT).matches("(https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?)?")) {
       throw new IllegalArgumentException(
           "--" + ENDPOINT + " must be a URL like https://host:port, without credentials");
+    }
+    if (!settings.text(CA_FILE).isEmpty() && settings.text(ENDPOINT).startsWith("http:")) {
+      throw new IllegalArgumentException(
+          "--"
+              + CA_FILE
+              + " has no effect, because --"
+              + ENDPOINT
+              + " does not begin with https://");
     }
   }
 

@@ -40,12 +40,17 @@ final class S3Clients {
   static S3Client create(Settings settings) {
     String endpoint = settings.text(S3ArchivePlugin.ENDPOINT);
     String addressing = settings.text(S3ArchivePlugin.ADDRESSING);
+    UrlConnectionHttpClient.Builder http =
+        UrlConnectionHttpClient.builder()
+            .connectionTimeout(CONNECT_TIMEOUT)
+            .socketTimeout(READ_TIMEOUT);
+    settings
+        .path(S3ArchivePlugin.CA_FILE)
+        .map(TrustedCas::read)
+        .ifPresent(trust -> http.tlsTrustManagersProvider(() -> trust));
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(READ_TIMEOUT))
+            .httpClientBuilder(http)
             .region(region(settings.text(S3ArchivePlugin.REGION), !endpoint.isEmpty()))
             .credentialsProvider(credentials(settings))
             // Many compatible servers reject the SDK's trailing checksums and chunked bodies.

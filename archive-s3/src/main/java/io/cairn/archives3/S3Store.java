@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.cert.CertPathBuilderException;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -139,6 +142,12 @@ final class S3Store implements ObjectStore {
                     refusal.awsErrorDetails().errorCode(),
                     refusal.awsErrorDetails().errorMessage())
             : cause.getMessage();
+    if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
+        .anyMatch(CertPathBuilderException.class::isInstance)) {
+      reason =
+          "the server's certificate is not from a trusted CA; name its CA with --"
+              + S3ArchivePlugin.CA_FILE;
+    }
     return new IOException(
         "cannot %s 's3://%s/%s%s': %s".formatted(action, bucket, root, name, reason), cause);
   }

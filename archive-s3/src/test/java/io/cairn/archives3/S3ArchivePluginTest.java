@@ -33,6 +33,7 @@ final class S3ArchivePluginTest {
           s3://bucket         | archive-s3-endpoint   | localhost:9000           | must be a URL
           s3://bucket         | archive-s3-endpoint   | http://a:hunter2@localhost | without credentials
           s3://bucket         | archive-s3-addressing | dns                      | auto, path or virtual-host
+          s3://bucket         | archive-s3-ca-file    | ca.pem                   | does not begin with https://
           """)
   void wrongOptionIsNamed(String url, String option, String value, String message) {
     assertThatThrownBy(() -> open(url, option, value))
@@ -53,6 +54,24 @@ final class S3ArchivePluginTest {
 
     assertThatThrownBy(() -> open("s3://bucket", S3ArchivePlugin.CREDENTIALS_FILE, file.toString()))
         .hasMessageContaining(file + "' needs a section [default]")
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", "hunter2", "-----BEGIN CERTIFICATE-----hunter2-----END CERTIFICATE-----"})
+  void unusableCaFileIsNamed(String content) throws IOException {
+    Path file = Files.writeString(directory.resolve("ca.pem"), content);
+    GivenSettings settings =
+        new GivenSettings(
+            Map.of(
+                S3ArchivePlugin.ENDPOINT,
+                "https://127.0.0.1",
+                S3ArchivePlugin.CA_FILE,
+                file.toString()));
+
+    assertThatThrownBy(() -> settings.open("s3://bucket"))
+        .hasMessageStartingWith("invalid --archive-s3-ca-file '" + file + "'")
         .hasMessageNotContaining("hunter2");
   }
 }

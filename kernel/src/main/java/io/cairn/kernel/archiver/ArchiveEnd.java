@@ -35,7 +35,9 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
 
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
-  /** Searches {@code timeline} backwards from {@code appliedIndex}. This blocks on the object store. */
+  /**
+   * Searches {@code timeline} backwards from {@code appliedIndex}. This blocks on the object store.
+   */
   static ArchiveEnd find(Timeline timeline, long appliedIndex) throws IOException {
     AtomicReference<@Nullable Segment> newest = new AtomicReference<>();
     AtomicReference<@Nullable Segment> withRecords = new AtomicReference<>();
@@ -67,7 +69,8 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
   /** Whether the history in {@code view} passes through this end. */
   boolean isPartOf(StorageView view) {
     StoredNumbers stored = StoredNumbers.of(view);
-    if (delta != null && !delta.to().isWithin(new Point(stored.appliedIndex(), stored.revision()))) {
+    if (delta != null
+        && !delta.to().isWithin(new Point(stored.appliedIndex(), stored.revision()))) {
       return false;
     }
     Item.KeyChange archived = record;

@@ -90,7 +90,6 @@ public final class Archiver {
   /** Finds the cluster's timeline and the end of its deltas, and then starts the uploads. */
   @OnLane("archive")
   private final class Term {
-    
 
     private final long number;
     private final Worker worker = new Worker(sources, lane, status, ArchiveStatus.Activity.DELTA);
@@ -161,7 +160,8 @@ public final class Archiver {
       }
       if (!continues) {
         log.warn(
-            "the archive has changes that this cluster lacks, because the cluster's data is a copy or has lost writes; starting a new timeline",
+            "the archive has changes that this cluster lacks, because the cluster's data is a copy"
+                + " or has lost writes; starting a new timeline",
             field("former-timeline", timeline.name()),
             field("archived-revision", end.revision()),
             field("revision", sources.state().revision()));
@@ -184,7 +184,8 @@ public final class Archiver {
               records,
               worker,
               status,
-              keeper::wake, end.delta());
+              keeper::wake,
+              end.delta());
       worker.run(deltas::round);
     }
   }

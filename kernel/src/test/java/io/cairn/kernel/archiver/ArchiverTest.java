@@ -343,7 +343,8 @@ final class ArchiverTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void clusterThatHasReusedArchivedRevisionsStartsAnotherTimeline(boolean deletes) throws IOException {
+  void clusterThatHasReusedArchivedRevisionsStartsAnotherTimeline(boolean deletes)
+      throws IOException {
     member.start().put("key", "common");
     member.settle();
 

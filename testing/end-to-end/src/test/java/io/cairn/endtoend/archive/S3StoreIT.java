@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.archives3;
+package io.cairn.endtoend.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The store keeps the contract on a real S3 server, and reports that server's refusals. */
 final class S3StoreIT extends ArchiveConformance {
-  private static final String ROOT = "s3://" + SeaweedFs.BUCKET + "/";
+  private static final String ROOT = SeaweedFs.BUCKET;
   private static final Bytes CONTENT = Bytes.utf8("content");
 
   private static SeaweedFs server;
@@ -37,13 +38,16 @@ final class S3StoreIT extends ArchiveConformance {
 
   @Override
   protected ArchiveFixture fixture() {
-    return location -> server.settings("writer", "secret").open(ROOT + "cluster/" + location);
+    return location ->
+        server.open(ROOT + "cluster/" + location, server.credentials("writer", "secret"));
   }
 
   @Test
   void deniedAccessIsAFailureAndNotAnAbsence() throws IOException {
-    try (ObjectStore wrongSecret = server.settings("writer", "hunter2").open(ROOT + "denied");
-        ObjectStore readOnly = server.settings("reader", "secret").open(ROOT + "denied")) {
+    try (ObjectStore wrongSecret =
+            server.open(ROOT + "denied", server.credentials("writer", "hunter2"));
+        ObjectStore readOnly =
+            server.open(ROOT + "denied", server.credentials("reader", "secret"))) {
       assertThatThrownBy(() -> wrongSecret.get("a/1"))
           .isInstanceOf(IOException.class)
           .hasMessageContainingAll(
@@ -56,22 +60,39 @@ final class S3StoreIT extends ArchiveConformance {
   }
 
   @Test
+  void privateCaMustBeNamedAndDoesNotReplaceTheCheckOfTheHostName() throws IOException {
+    List<String> flags = server.tlsFlags();
+    List<String> withoutCa = flags.stream().filter(flag -> !flag.contains("-ca-file=")).toList();
+    List<String> otherName =
+        flags.stream().map(flag -> flag.replace("//127.0.0.1", "//localhost")).toList();
+
+    try (ObjectStore trusting = SeaweedFs.open(ROOT + "tls", flags);
+        ObjectStore distrusting = SeaweedFs.open(ROOT + "tls", withoutCa);
+        ObjectStore misnamed = SeaweedFs.open(ROOT + "tls", otherName)) {
+      trusting.put("a/1", CONTENT);
+
+      assertThat(trusting.get("a/1")).contains(CONTENT);
+      assertThatThrownBy(() -> distrusting.get("a/1")).hasMessageContaining("--archive-s3-ca-file");
+      assertThatThrownBy(() -> misnamed.get("a/1")).hasMessageContaining("localhost");
+    }
+  }
+
+  @Test
   void missingBucketIsAFailureAndNotAnAbsence() throws IOException {
-    try (ObjectStore store = server.settings("writer", "secret").open("s3://no-such-bucket/x")) {
+    try (ObjectStore store =
+        server.open("s3://no-such-bucket/x", server.credentials("writer", "secret"))) {
       assertThatThrownBy(() -> store.list("", "", _ -> true)).hasMessageContaining("NoSuchBucket");
     }
   }
 
   @Test
   void changedCredentialsFileAppliesToTheNextRequest() throws IOException {
-    GivenSettings settings = server.settings("writer", "expired");
-    try (ObjectStore store = settings.open(ROOT + "rotated/")) {
+    Path credentials = server.credentials("writer", "expired");
+    try (ObjectStore store = server.open(ROOT + "rotated/", credentials)) {
       assertThatThrownBy(() -> store.put("a/1", CONTENT)).isInstanceOf(IOException.class);
 
       Files.copy(
-          server.settings("writer", "secret").path(S3ArchivePlugin.CREDENTIALS_FILE).orElseThrow(),
-          settings.path(S3ArchivePlugin.CREDENTIALS_FILE).orElseThrow(),
-          StandardCopyOption.REPLACE_EXISTING);
+          server.credentials("writer", "secret"), credentials, StandardCopyOption.REPLACE_EXISTING);
       store.put("a/1", CONTENT);
 
       assertThat(store.get("a/1")).contains(CONTENT);

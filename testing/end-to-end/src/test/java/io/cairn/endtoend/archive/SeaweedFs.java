@@ -1,25 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.archives3;
+package io.cairn.endtoend.archive;
 
+import io.cairn.archives3.S3ArchivePlugin;
+import io.cairn.distribution.config.Configuration;
 import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.store.Bytes;
+import io.cairn.tls.CertificateAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /**
  * A SeaweedFS process with an S3 gateway on free ports of the loopback address, without telemetry.
+ * The gateway also serves HTTPS, with a certificate of a private CA.
  */
-final class SeaweedFs implements AutoCloseable {
-  static final String BUCKET = "backups";
+public final class SeaweedFs implements AutoCloseable {
+  /** The URL of the bucket. */
+  public static final String BUCKET = "s3://backups/";
 
   private static final String IDENTITIES =
       """
@@ -33,10 +38,15 @@ final class SeaweedFs implements AutoCloseable {
   private final Path directory;
   private final Process process;
   private final int port;
+  private final int tlsPort;
 
   /** Starts the program {@code weed}, or the one that the property {@code cairn.weed} names. */
-  SeaweedFs(Path directory) throws IOException {
+  public SeaweedFs(Path directory) throws IOException {
     this.directory = directory;
+    CertificateAuthority ca = CertificateAuthority.create("test CA", 2);
+    ca.material().write(directory.resolve("ca.pem"), directory.resolve("ca-key.pem"));
+    ca.issue("s3", List.of("127.0.0.1"), CertificateAuthority.Purpose.MEMBER, 2)
+        .write(directory.resolve("cert.pem"), directory.resolve("key.pem"));
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -52,6 +62,8 @@ final class SeaweedFs implements AutoCloseable {
                 "-volume.minFreeSpace=0",
                 "-filer.localSocket=filer.sock",
                 "-s3",
+                "-s3.cert.file=cert.pem",
+                "-s3.key.file=key.pem",
                 "-s3.port.iceberg=0",
                 "-s3.localSocket=s3.sock",
                 "-s3.config=" + Files.writeString(directory.resolve("s3.json"), IDENTITIES)));
@@ -63,6 +75,9 @@ final class SeaweedFs implements AutoCloseable {
       }
     }
     this.port = reserved.getLast().getLocalPort();
+    reserved.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    this.tlsPort = reserved.getLast().getLocalPort();
+    command.add("-s3.port.https=" + tlsPort);
     for (ServerSocket socket : reserved) {
       socket.close();
     }
@@ -73,20 +88,15 @@ final class SeaweedFs implements AutoCloseable {
         builder.redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
   }
 
-  /** Waits until the server stores objects, and creates the bucket. */
-  void awaitReady() throws IOException, InterruptedException {
+  /** Waits until the server stores objects. The first object creates the bucket. */
+  public void awaitReady() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-    GivenSettings settings = settings("writer", "secret");
-    try (ObjectStore store = settings.open("s3://" + BUCKET);
-        S3Client client = S3Clients.create(settings)) {
+    try (ObjectStore store = open(BUCKET, tlsFlags())) {
       while (true) {
         try {
-          if (client.listBuckets().buckets().isEmpty()) {
-            var _ = client.createBucket(request -> request.bucket(BUCKET));
-          }
           store.put("ready", Bytes.utf8("yes"));
           return;
-        } catch (IOException | SdkException e) {
+        } catch (IOException e) {
           if (process.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
             throw new IOException(
                 "SeaweedFS has not started:\n" + Files.readString(directory.resolve("log")), e);
@@ -96,24 +106,36 @@ final class SeaweedFs implements AutoCloseable {
     }
   }
 
-  /** The options for this server. The credentials are saved as an editor on Windows saves them. */
-  GivenSettings settings(String user, String secret) throws IOException {
-    Path file =
-        Files.writeString(
-            Files.createTempFile(directory, "credentials", ""),
-            "\ufeff[default]\r\naws_access_key_id = "
-                + user
-                + "\r\naws_secret_access_key = "
-                + secret
-                + "\r\n");
-    return new GivenSettings(
-        Map.of(
-            S3ArchivePlugin.ENDPOINT,
-            "http://127.0.0.1:" + port,
-            S3ArchivePlugin.REGION,
-            "us-east-1",
-            S3ArchivePlugin.CREDENTIALS_FILE,
-            file.toString()));
+  /** The flags for a user who may write, over HTTPS. */
+  public List<String> tlsFlags() throws IOException {
+    return List.of(
+        "--archive-s3-endpoint=https://127.0.0.1:" + tlsPort,
+        "--archive-s3-ca-file=" + directory.resolve("ca.pem"),
+        "--archive-s3-credentials-file=" + credentials("writer", "secret"));
+  }
+
+  /** Opens a store over HTTP. */
+  ObjectStore open(String url, Path credentials) {
+    return open(
+        url,
+        List.of(
+            "--archive-s3-endpoint=http://127.0.0.1:" + port,
+            "--archive-s3-credentials-file=" + credentials));
+  }
+
+  /** Opens a store. Tests never let the SDK look for an instance metadata service. */
+  static ObjectStore open(String url, List<String> flags) {
+    System.setProperty("aws.disableEc2Metadata", "true");
+    return new S3ArchivePlugin()
+        .open(URI.create(url), PluginContext.of(Configuration.read(flags, Map.of())));
+  }
+
+  /** Writes a credentials file as an editor on Windows saves it. */
+  Path credentials(String user, String secret) throws IOException {
+    return Files.writeString(
+        Files.createTempFile(directory, "credentials", ""),
+        "\ufeff[default]\r\naws_access_key_id = %s\r\naws_secret_access_key = %s\r\n"
+            .formatted(user, secret));
   }
 
   @Override

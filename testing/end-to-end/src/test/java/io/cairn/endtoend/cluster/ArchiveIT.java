@@ -13,6 +13,7 @@ import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
+import io.cairn.endtoend.archive.SeaweedFs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster under load is killed and restored from its archive. The properties {@code
+ * A cluster under load is killed and restored from its archive in S3. The properties {@code
  * cairn.archive.keys} and {@code cairn.archive.loss.millis} set the size and the accepted loss.
  */
 final class ArchiveIT {
@@ -48,12 +49,24 @@ final class ArchiveIT {
   /** The time at which each revision was acknowledged. */
   private final NavigableMap<Long, Long> acknowledgedNanos = new ConcurrentSkipListMap<>();
 
+  /** The flags that name the archive. */
+  private final List<String> archive = new ArrayList<>();
+
   @Test
   void killedClusterIsRestoredExactly() throws Exception {
     assumeThat(Cluster.kind()).isEqualTo(ServerProcess.Kind.CAIRN);
-    String url = "--archive-url=" + Files.createDirectory(folder.resolve("archive")).toUri();
-    String keys = "--archive-key-file=" + Files.writeString(folder.resolve("key"), "5".repeat(64));
-    try (Cluster cluster = Cluster.start("archive", BACKENDS.size(), folder, url, keys)) {
+    try (SeaweedFs s3 = new SeaweedFs(Files.createDirectory(folder.resolve("s3")))) {
+      archive.addAll(s3.tlsFlags());
+      archive.add("--archive-url=" + SeaweedFs.BUCKET + "cluster");
+      archive.add("--archive-key-file=" + Files.writeString(folder.resolve("key"), "5".repeat(64)));
+      s3.awaitReady();
+      killAndRestore();
+    }
+  }
+
+  private void killAndRestore() throws Exception {
+    try (Cluster cluster =
+        Cluster.start("archive", BACKENDS.size(), folder, archive.toArray(String[]::new))) {
       ClusterMember first = cluster.members().getFirst();
       var _ =
           first
@@ -73,7 +86,7 @@ final class ArchiveIT {
       write(cluster.leader(), KEYS / 2);
       cluster.members().forEach(ClusterMember::kill);
 
-      String verified = String.join("\n", tool("archive", "verify", url, keys, "-w", "fields"));
+      String verified = String.join("\n", tool("verify", "-w", "fields"));
       long revision = number(verified, "Hash revision");
       Map.Entry<Long, Long> firstLost = acknowledgedNanos.higherEntry(revision);
       long lostMillis =
@@ -84,16 +97,14 @@ final class ArchiveIT {
           .as("milliseconds of acknowledged writes that are lost")
           .isLessThanOrEqualTo(LOSS_MILLIS_MAX);
 
-      // The original members start without their archive, to show their hash at that revision.
-      Path saved = Files.move(folder.resolve("archive"), folder.resolve("saved"));
+      // The original members show their hash at that revision, and continue the archive.
       cluster.start();
       cluster.awaitAgreement();
       assertThat(hash(first, revision)).isEqualTo(number(verified, "Hash"));
       cluster.members().forEach(ClusterMember::kill);
-      Files.move(saved, folder.resolve("archive"));
 
       for (int i = 0; i < BACKENDS.size(); i++) {
-        restore(cluster, cluster.members().get(i), BACKENDS.get(i), url, keys);
+        restore(cluster, cluster.members().get(i), BACKENDS.get(i), revision);
       }
       cluster.start();
       for (ClusterMember member : cluster.members()) {
@@ -148,17 +159,14 @@ final class ArchiveIT {
     return Long.parseLong(field.group(1));
   }
 
-  private static void restore(
-      Cluster cluster, ClusterMember member, String backend, String url, String keys)
+  private void restore(Cluster cluster, ClusterMember member, String backend, long revision)
       throws Exception {
     member.wipe();
     member.flags("--backend", backend);
     var _ =
         tool(
-            "archive",
             "restore",
-            url,
-            keys,
+            "--to-revision=" + revision,
             "--bump-revision=0",
             "--name=" + member.name(),
             "--data-dir=" + member.dataDir(),
@@ -169,10 +177,12 @@ final class ArchiveIT {
                 .collect(Collectors.joining(",", "--initial-cluster=", "")));
   }
 
-  private static List<String> tool(String... arguments) throws Exception {
+  private List<String> tool(String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(ServerProcess.launcher().resolveSibling("cairnutl").toString());
+    command.add("archive");
     command.addAll(List.of(arguments));
+    command.addAll(archive);
     ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
     assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
     return ended.lines();

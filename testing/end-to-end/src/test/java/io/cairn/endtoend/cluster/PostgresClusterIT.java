@@ -15,9 +15,13 @@ import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
 import io.cairn.endtoend.ledger.ResumingWatcher;
+import io.cairn.endtoend.monitoring.MetricsPage;
 import io.cairn.endtoend.postgres.PostgresServer;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -116,7 +120,8 @@ final class PostgresClusterIT {
       long formerId = member.id();
       member.kill();
       member.wipe();
-      member.flags("--force-new-cluster=false");
+      String archive = "--archive-url=" + Files.createDirectory(folder.resolve("archive"));
+      member.flags("--force-new-cluster=false", archive);
       member.start();
       assertThat(hash(member, revision)).isEqualTo(hash);
       assertThat(cluster.memberList())
@@ -126,10 +131,22 @@ final class PostgresClusterIT {
 
       try (PostgresServer standby = primary.startStandby(false)) {
         standby.promote();
-        var _ = cluster.write(Cluster.PATIENCE, cluster.members());
+        long lost = cluster.write(Cluster.PATIENCE, cluster.members());
+        int lostHash = hash(member, lost);
+        Eventually.holds(
+            "the archive has the write",
+            Cluster.PATIENCE,
+            () ->
+                MetricsPage.at(URI.create(member.endpoint())).sum("cairn_archive_revision")
+                    == lost);
         member.stop();
         member.flags(flags(standby, standby.address()));
         assertThat(refusal(member)).contains("has lost commits", "--force-new-cluster");
+
+        restore(member, "archive", "restore", archive, "--bump-revision=0");
+        member.flags("--force-new-cluster", "--postgres-schema=restored");
+        member.start();
+        assertThat(hash(member, lost)).isEqualTo(lostHash);
       }
     }
   }
@@ -137,14 +154,17 @@ final class PostgresClusterIT {
   private void restoreFromItsBackup(ClusterMember member) throws Exception {
     String backup = folder.resolve("backup.db").toString();
     var _ = new Etcdctl(member.endpoint()).ok("snapshot", "save", backup);
+    restore(member, "snapshot", "restore", backup);
+  }
+
+  private static void restore(ClusterMember member, String... arguments) throws Exception {
     member.kill();
     member.wipe();
-    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
-    ServerProcess.Ended restore =
-        ServerProcess.run(
-            null,
-            Map.of(),
-            List.of(tool, "snapshot", "restore", backup, "--data-dir=" + member.dataDir()));
+    List<String> command = new ArrayList<>();
+    command.add(ServerProcess.launcher().resolveSibling("cairnutl").toString());
+    command.addAll(List.of(arguments));
+    command.add("--data-dir=" + member.dataDir());
+    ServerProcess.Ended restore = ServerProcess.run(null, Map.of(), command);
     assertThat(restore.exitCode()).as("%s", restore.lines()).isZero();
   }
 
