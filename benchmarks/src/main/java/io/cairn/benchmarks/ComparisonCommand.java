@@ -11,6 +11,7 @@ import io.cairn.benchmarks.program.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -75,6 +76,12 @@ final class ComparisonCommand implements Callable<Integer> {
 
   @Option(names = "--members", paramLabel = "N", description = "Members of each server (1).")
   int members = 1;
+
+  @Option(
+      names = "--round-trip",
+      paramLabel = "MS",
+      description = "Milliseconds added to each round trip between members (0).")
+  int roundTripMillis;
 
   @Option(
       names = "--rows",
@@ -147,6 +154,7 @@ final class ComparisonCommand implements Callable<Integer> {
             within("--keys", keys, 1_000, Workload.KEYS_MAX - 1),
             within("--many-keys", manyKeys, 10_000, Workload.KEYS_MAX - 1),
             within("--members", members, 1, MEMBERS_MAX),
+            Duration.ofMillis(within("--round-trip", roundTripMillis, 0, 500)),
             folder);
     int rounds = within("--repetitions", repetitions, 1, 1_000);
     int startRounds = within("--starts", starts, 1, 1_000);

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,11 +36,17 @@ final class MemberProcess {
   private final String schema;
   private final boolean slowSync;
   private final InetSocketAddress endpoint;
-  private final String peerUrl;
+  private final int peerPort;
+  private final @Nullable DelayingRelay relay;
   private volatile @Nullable Process process; // Also read by the shutdown hook.
 
-  /** Prepares a member without starting it. {@code slowSync} adds 5 ms to every sync of a file. */
-  MemberProcess(Contender contender, String name, Path parent, boolean slowSync)
+  /**
+   * Prepares a member without starting it.
+   *
+   * @param slowSync adds 5 ms to every sync of a file
+   * @param roundTrip the time that is added to a round trip from another member
+   */
+  MemberProcess(Contender contender, String name, Path parent, boolean slowSync, Duration roundTrip)
       throws IOException {
     this.contender = contender;
     this.name = name;
@@ -49,7 +56,12 @@ final class MemberProcess {
     try (ServerSocket client = new ServerSocket(0, 1, LOOPBACK);
         ServerSocket peer = new ServerSocket(0, 1, LOOPBACK)) {
       this.endpoint = new InetSocketAddress(LOOPBACK, client.getLocalPort());
-      this.peerUrl = "http://127.0.0.1:" + peer.getLocalPort();
+      this.peerPort = peer.getLocalPort();
+      this.relay =
+          roundTrip.isZero()
+              ? null
+              : new DelayingRelay(
+                  new InetSocketAddress(LOOPBACK, peerPort), roundTrip.dividedBy(2));
     }
   }
 
@@ -57,13 +69,14 @@ final class MemberProcess {
     return endpoint;
   }
 
+  /** The URL at which other members reach this one. */
   String peerUrl() {
-    return peerUrl;
+    return "http://127.0.0.1:" + (relay == null ? peerPort : relay.port());
   }
 
   /** The member's entry in {@code --initial-cluster}. */
   String asInitial() {
-    return name + "=" + peerUrl;
+    return name + "=" + peerUrl();
   }
 
   /** The member's data directory. */
@@ -114,6 +127,13 @@ final class MemberProcess {
     }
   }
 
+  /** Releases the member's relay. The member cannot be started again. */
+  void close() throws IOException {
+    if (relay != null) {
+      relay.close();
+    }
+  }
+
   /** The processes to measure. */
   List<Long> pids() {
     Process running = process;
@@ -134,8 +154,8 @@ final class MemberProcess {
     command.add(contender.program().toString());
     command.addAll(List.of("--name", name, "--data-dir", data().toString()));
     command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
-    command.addAll(
-        List.of("--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl));
+    command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:" + peerPort));
+    command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
     command.addAll(List.of("--initial-cluster", cluster));
     command.addAll(List.of("--initial-cluster-state", existing ? "existing" : "new"));
     command.addAll(List.of("--quota-backend-bytes", "8589934592", "--log-level", "error"));

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -52,30 +53,33 @@ final class ServerProcess implements AutoCloseable {
 
   private final Contender contender;
   private final Path folder;
+  private final Duration roundTrip;
   private final List<MemberProcess> members = new ArrayList<>();
   private final Thread guard = new Thread(this::killAndDelete);
   private volatile @Nullable MemberProcess joiner; // Also read by the shutdown hook.
   private @Nullable String token; // The token of the load's user, while authentication is enabled.
 
-  private ServerProcess(Contender contender, Path parent, int size, boolean slowSync)
+  private ServerProcess(Contender contender, Trial.Settings settings, boolean slowSync)
       throws IOException {
     this.contender = contender;
-    this.folder = Files.createTempDirectory(parent, "comparison-" + contender.name() + "-");
-    for (int i = 0; i < size; i++) {
-      members.add(new MemberProcess(contender, "m" + i, folder, slowSync));
+    this.folder =
+        Files.createTempDirectory(settings.folder(), "comparison-" + contender.name() + "-");
+    this.roundTrip = settings.roundTrip();
+    for (int i = 0; i < settings.members(); i++) {
+      members.add(new MemberProcess(contender, "m" + i, folder, slowSync, roundTrip));
     }
     Runtime.getRuntime().addShutdownHook(guard);
   }
 
   /** Prepares a server without starting it. */
   static ServerProcess prepare(Contender contender, Trial.Settings settings) throws IOException {
-    return new ServerProcess(contender, settings.folder(), settings.members(), false);
+    return new ServerProcess(contender, settings, false);
   }
 
   /** Prepares a server on which every sync of a file takes 5 ms longer. */
   static ServerProcess prepareWithSlowSync(Contender contender, Trial.Settings settings)
       throws IOException {
-    return new ServerProcess(contender, settings.folder(), settings.members(), true);
+    return new ServerProcess(contender, settings, true);
   }
 
   /**
@@ -152,7 +156,7 @@ final class ServerProcess implements AutoCloseable {
    */
   double join() throws IOException, InterruptedException {
     long begun = System.nanoTime();
-    MemberProcess added = new MemberProcess(contender, "joiner", folder, false);
+    MemberProcess added = new MemberProcess(contender, "joiner", folder, false, roundTrip);
     byte[] asLearner = Fields.of(ADD_AS_LEARNER, 1);
     byte[] request = concatenated(Fields.of(ADD_PEER_URL, added.peerUrl()), asLearner);
     byte[] answer = askUntilItWorks("/etcdserverpb.Cluster/MemberAdd", request, begun);
@@ -224,6 +228,9 @@ final class ServerProcess implements AutoCloseable {
   @Override
   public void close() throws IOException {
     kill();
+    for (MemberProcess member : withJoiner()) {
+      member.close();
+    }
     try {
       Runtime.getRuntime().removeShutdownHook(guard);
     } catch (IllegalStateException e) {
@@ -320,11 +327,11 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private void kill() {
-    members.forEach(MemberProcess::kill);
-    MemberProcess added = joiner;
-    if (added != null) {
-      added.kill();
-    }
+    withJoiner().forEach(MemberProcess::kill);
+  }
+
+  private List<MemberProcess> withJoiner() {
+    return Stream.concat(members.stream(), Stream.ofNullable(joiner)).toList();
   }
 
   private void killAndDelete() {

@@ -5,6 +5,7 @@ import io.cairn.benchmarks.load.Workload;
 import io.cairn.benchmarks.load.Workload.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -21,10 +22,17 @@ interface Trial {
    * @param keys how many keys the loads use
    * @param manyKeys how many keys the rows with many keys use
    * @param members how many members each server has
+   * @param roundTrip the time that is added to a round trip between members
    * @param folder the parent of the data directories
    */
   record Settings(
-      double seconds, double warmSeconds, int keys, int manyKeys, int members, Path folder) {}
+      double seconds,
+      double warmSeconds,
+      int keys,
+      int manyKeys,
+      int members,
+      Duration roundTrip,
+      Path folder) {}
 
   /** How long a load runs before it is measured. */
   double SETTLE_SECONDS = 0.5;
