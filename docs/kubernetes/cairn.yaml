@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three members on three nodes, with TLS between them and for their clients. The secret 'cairn-tls' comes first:
+# Three members on three nodes, with TLS between them and for their clients. A pod that has lost its volume rejoins by itself, and the
+# set can be scaled up to the five pods that the certificate names. The secret 'cairn-tls' comes first:
 #
 #   cairnutl cert --dir certs --client root \
-#     member=cairn-0.cairn.default.svc,cairn-1.cairn.default.svc,cairn-2.cairn.default.svc,cairn-client.default.svc,localhost
+#     member=cairn-0.cairn.default.svc,cairn-1.cairn.default.svc,cairn-2.cairn.default.svc,cairn-3.cairn.default.svc,cairn-4.cairn.default.svc,cairn-client.default.svc,localhost
 #   kubectl create secret generic cairn-tls --from-file=certs/ca.crt --from-file=certs/member.crt --from-file=certs/member.key
 #
 # In another namespace than 'default' write its name there instead.
@@ -59,7 +60,7 @@ metadata:
 spec:
   serviceName: cairn
   replicas: 3
-  # The first member is ready only when there is a majority, so all start at once.
+  # The cluster is founded when all three initial members run, so they start at once.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -101,7 +102,8 @@ spec:
             - --listen-peer-urls=https://0.0.0.0:2380
             - --initial-advertise-peer-urls=https://$(POD_NAME).cairn.$(NAMESPACE).svc:2380
             - --initial-cluster=cairn-0=https://cairn-0.cairn.$(NAMESPACE).svc:2380,cairn-1=https://cairn-1.cairn.$(NAMESPACE).svc:2380,cairn-2=https://cairn-2.cairn.$(NAMESPACE).svc:2380
-            - --initial-cluster-state=new
+            # A pod that is not in this list, or whose cluster already runs, asks the leader to admit it.
+            - --auto-rejoin
             - --initial-cluster-token=cairn
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --cert-file=/etc/cairn/tls/member.crt

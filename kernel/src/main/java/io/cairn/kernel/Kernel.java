@@ -9,6 +9,7 @@ import io.cairn.kernel.archiver.ArchiveSources;
 import io.cairn.kernel.archiver.Archiver;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.FeatureGate;
+import io.cairn.kernel.cluster.JoinMode;
 import io.cairn.kernel.cluster.MemberLifecycle;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.NetworkHealth;
@@ -359,6 +360,13 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     Runnable update = () -> shares.stateChanged(replica.leases.count(), access.heapBytes());
     update.run();
     replica.statePublisher.listen((_, _) -> update.run());
+  }
+
+  /**
+   * Sets how this member takes part in automatic membership changes. Call it before {@link #start}.
+   */
+  public void enableJoins(JoinMode mode) {
+    memberLifecycle.enableJoins(mode, cluster);
   }
 
   /** Completes, on a lane, when this member has been removed from the cluster and must stop. */

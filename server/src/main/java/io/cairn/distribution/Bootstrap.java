@@ -3,6 +3,7 @@ package io.cairn.distribution;
 
 import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.kernel.cluster.ClusterDescription;
+import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.command.FeatureLevel;
@@ -17,6 +18,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +99,30 @@ final class Bootstrap {
         .toList();
   }
 
+  /** The peer URLs of this member, as the cluster would list them. */
+  List<String> peerUrls() {
+    return origin.initial().getOrDefault(name, origin.advertisedPeerUrls());
+  }
+
+  /** The configured peer URLs of the other members. */
+  List<String> contacts() {
+    return without(origin.initial().values().stream().flatMap(List::stream).toList(), peerUrls());
+  }
+
+  /**
+   * Describes a member without a data directory, for {@code --auto-rejoin}. It may found a cluster
+   * only if it is one of the initial members of a new one.
+   */
+  Joiner.Candidate candidate() throws StartException {
+    if (origin.joins() || !origin.initial().containsKey(name)) {
+      return new Joiner.Candidate(peerUrls(), contacts(), 0, 0, Optional.empty(), origin.joins());
+    }
+    Outcome ids = founderIds(checkInitialCluster());
+    Joiner.Ids founder = new Joiner.Ids(ids.clusterId(), ids.memberId(), List.of());
+    return new Joiner.Candidate(
+        peerUrls(), contacts(), 0, ids.memberId(), Optional.of(founder), false);
+  }
+
   private Map<String, Long> founders() {
     Map<String, Long> ids = new TreeMap<>();
     origin
@@ -127,15 +153,19 @@ final class Bootstrap {
   }
 
   private Outcome found(List<String> own) throws StartException {
+    Outcome ids = founderIds(own);
+    refuseIfBootstrapped(ids.clusterId(), ids.memberId());
+    return ids;
+  }
+
+  private Outcome founderIds(List<String> own) throws StartException {
     checkAdvertised(own);
     Map<String, Long> ids = founders();
     Long self = ids.get(name);
     if (self == null) {
       throw new IllegalStateException("expected this member among the initial members");
     }
-    long clusterId = MemberIds.ofCluster(List.copyOf(ids.values()));
-    refuseIfBootstrapped(clusterId, self);
-    return new Outcome(clusterId, self, List.of());
+    return new Outcome(MemberIds.ofCluster(List.copyOf(ids.values())), self, List.of());
   }
 
   private void checkAdvertised(List<String> own) throws StartException {
@@ -195,7 +225,10 @@ final class Bootstrap {
       Member known = description.membership().findMember(self).orElse(null);
       if (known != null && !known.clientUrls().isEmpty()) {
         throw new StartException(
-            "member " + MemberIds.text(self) + " has already been bootstrapped");
+            "member " + MemberIds.text(self) + " has already been bootstrapped",
+            List.of(
+                "if its data directory is lost, remove the member and add it again, or use"
+                    + " --auto-rejoin"));
       }
       if (description.membership().isRemoved(self)) {
         throw new StartException(

@@ -49,17 +49,26 @@ final class DataDirectory implements AutoCloseable {
   private final Rng rng;
   private final EventLog log;
   private final Repairs repairs;
+  private final AutoRejoin rejoin;
   private @Nullable DirectoryLock lock;
   private @Nullable MemberIdentity identity;
 
   /** The stored identity of a new member, until its first start is recorded. */
   private @Nullable MemberIdentity unstarted;
 
+  private @Nullable Bootstrap bootstrap;
   private List<Member> joinedMembers = List.of();
   private List<ConfigurationChange> firstEntries = List.of();
 
   @Inject
-  DataDirectory(ServerConfig config, FileDisk disk, Rng rng, EventLog log, Repairs repairs) {
+  DataDirectory(
+      ServerConfig config,
+      FileDisk disk,
+      Rng rng,
+      EventLog log,
+      Repairs repairs,
+      AutoRejoin rejoin) {
+    this.rejoin = rejoin;
     this.config = config;
     this.disk = disk;
     this.rng = rng;
@@ -90,11 +99,22 @@ final class DataDirectory implements AutoCloseable {
       MemberDirectory directory = directory();
       LogDirectory logDirectory = new LogDirectory(config.dataDir(), disk);
       // Check before locking, which would leave a file in a directory that is not Cairn's.
-      var _ = directory.read();
+      var _ = read(directory);
       disk.createDirectories(MemberDirectory.MEMBER);
       lock = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
       repairs.load();
-      Optional<MemberIdentity> found = directory.read();
+      Optional<MemberIdentity> found = read(directory);
+      if (rejoin.replacesMember()) {
+        Bootstrap known = founding.known(disk);
+        Bootstrap.Outcome ids =
+            rejoin.rejoin(known, found, founding.network(), founding.stopRequested());
+        directory.setAside(
+            repairs,
+            logDirectory.isLinked() ? Optional.of(stoppedMember::ownsLogFile) : Optional.empty());
+        create(ids, backend);
+        prepareLog(logDirectory, known);
+        return;
+      }
       if (found.isPresent() && found.get().boot() > 0) {
         marks()
             .check(
@@ -121,30 +141,59 @@ final class DataDirectory implements AutoCloseable {
         marks().recordEngine(shared.descriptor().name());
         return;
       }
-      Bootstrap bootstrap;
       if (found.isPresent()) {
         log.info("server has already been initialized", field("data-dir", shown));
         if (!stoppedMember.hasLog(disk)) {
           throw logDirectory.lost(config.walDir());
         }
         identity = directory.boot(found.get(), backend);
-        bootstrap = founding.known(disk);
+        prepareLog(logDirectory, founding.known(disk));
       } else {
         log.info("Initialize and start etcd server", field("data-dir", shown));
-        bootstrap = founding.begin(disk);
-        Bootstrap.Outcome outcome = bootstrap.decide();
-        joinedMembers = outcome.joinedMembers();
-        unstarted =
-            directory.createUnstarted(backend, outcome.clusterId(), outcome.memberId(), rng.next());
-        identity = unstarted.nextBoot();
+        Bootstrap begun = founding.begin(disk);
+        if (rejoin.isEnabled() && !begun.contacts().isEmpty()) {
+          logDirectory.requireUnused(config.walDir());
+          create(rejoin.join(begun, founding.network(), founding.stopRequested()), backend);
+        } else {
+          create(begun.decide(), backend);
+        }
+        prepareLog(logDirectory, begun);
       }
-      logDirectory.prepare(config.walDir());
-      firstEntries = bootstrap.firstEntries(identity);
     } catch (IOException e) {
       throw unusable(e);
     } catch (StorageException | ConsensusException | IllegalStateException e) {
       throw new StartException(e.getMessage(), e);
     }
+  }
+
+  /** Reads the identity. A member that is being replaced may have lost it. */
+  private Optional<MemberIdentity> read(MemberDirectory directory) throws IOException {
+    try {
+      return directory.read();
+    } catch (MemberDirectory.IdentityLost e) {
+      if (rejoin.replacesMember()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private void create(Bootstrap.Outcome ids, String backend) throws IOException {
+    joinedMembers = ids.joinedMembers();
+    unstarted = directory().createUnstarted(backend, ids.clusterId(), ids.memberId(), rng.next());
+    identity = unstarted.nextBoot();
+  }
+
+  private void prepareLog(LogDirectory logDirectory, Bootstrap used)
+      throws IOException, StartException {
+    logDirectory.prepare(config.walDir());
+    bootstrap = used;
+    firstEntries = used.firstEntries(identity());
+  }
+
+  /** The origin of the member's cluster; empty for a cluster with a shared log. */
+  Optional<Bootstrap> findBootstrap() {
+    return Optional.ofNullable(bootstrap);
   }
 
   private MemberDirectory directory() {

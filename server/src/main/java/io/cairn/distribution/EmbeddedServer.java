@@ -94,8 +94,11 @@ public final class EmbeddedServer implements AutoCloseable {
       throw new StartException("cannot open the log: " + FileFailure.describe(e), e);
     }
     Main.logNotices(config.values(), log);
-    Server server = assembler.assembly().server(config, log);
-    List<InetSocketAddress> bound = server.start(new CompletableFuture<>());
+    StartedServer started =
+        StartedServer.start(
+            () -> assembler.assembly().server(config, log), new CompletableFuture<>(), () -> {});
+    Server server = started.server();
+    List<InetSocketAddress> bound = started.addresses();
     if (bound.isEmpty()) {
       server.stop();
       throw new StartException("the member has been permanently removed from the cluster");

@@ -5,10 +5,10 @@ import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * Determines the founding members of a cluster, from the configuration or by the configured
@@ -16,17 +16,14 @@ import java.util.function.Consumer;
  *
  * @param name the member's name
  * @param origin the configured origin
- * @param inquiry asks other members
- * @param certificateName receives the name that the certificates of other members must match, if it
- *     is not the host of their URL
+ * @param network asks other members
  * @param tls secures the connections to a discovery registry
  * @param stopRequested cancels the wait for other members
  */
 record InitialClusterResolver(
     String name,
     Origin origin,
-    Bootstrap.Inquiry inquiry,
-    Consumer<String> certificateName,
+    MemberNetwork network,
     TlsProvider tls,
     CompletableFuture<?> stopRequested,
     EventLog log) {
@@ -38,7 +35,11 @@ record InitialClusterResolver(
           case Discovery.None _ -> new DiscoveredOrigin(name, origin);
           case Discovery.Dns dns -> {
             // Forged records could name any host that has a certificate.
-            certificateName.accept(SearchList.withoutRoot(dns.domain()));
+            // As in etcd, a CA that the operator has configured is trusted to sign only for
+            // members.
+            if (!tls.hasPeerCas()) {
+              network.expectCertificatesFor(SearchList.withoutRoot(dns.domain()));
+            }
             yield SrvDiscovery.ofSystem()
                 .find(name, origin, dns, new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM));
           }
@@ -62,6 +63,6 @@ record InitialClusterResolver(
   }
 
   private Bootstrap bootstrap(DiscoveredOrigin found) {
-    return new Bootstrap(found.self(), found.origin(), inquiry, PeerUrlMatch.Resolver.SYSTEM);
+    return new Bootstrap(found.self(), found.origin(), network::ask, PeerUrlMatch.Resolver.SYSTEM);
   }
 }

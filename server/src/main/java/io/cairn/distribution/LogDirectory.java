@@ -80,11 +80,27 @@ final class LogDirectory {
     } else {
       found = "'%s' has no log files.".formatted(link);
     }
-    return new StartException(
+    String message =
         "this member has run before, but its log is missing: "
             + found
             + " If the log is lost, remove the member from its cluster and add it again with an"
-            + " empty data directory, or restore a backup if it is the only member");
+            + " empty data directory, or restore a backup if it is the only member";
+    // The log may be intact in a directory that is not mounted, or not linked.
+    boolean mayBeElsewhere =
+        isLinked() ? !Files.isDirectory(link) : wanted.isPresent() && !isLink(wanted.get());
+    return mayBeElsewhere ? new StartException(message) : StartException.logLost(message);
+  }
+
+  /** Whether the log is in a directory that the operator has chosen. */
+  boolean isLinked() {
+    return Files.isSymbolicLink(link);
+  }
+
+  /** Fails if {@link #prepare} would find another log in the directory of a new member. */
+  void requireUnused(Optional<Path> wanted) throws IOException, StartException {
+    if (wanted.isPresent() && Files.isDirectory(wanted.get()) && !Files.isDirectory(link)) {
+      requireUnused(wanted.get().toAbsolutePath().normalize());
+    }
   }
 
   private boolean isLink(Path wanted) {

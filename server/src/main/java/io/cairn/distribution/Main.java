@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The server's process. */
 public final class Main {
@@ -126,12 +127,18 @@ public final class Main {
     try {
       StopSignal signal = StopSignal.install(log);
       boolean acceptsTls = config.values().acceptsTls();
-      Server server = assembly.server(config, log);
-      if (acceptsTls) {
-        signal.onHangup(server::refreshCertificates);
-      }
+      Supplier<Server> servers =
+          () -> {
+            Server next = assembly.server(config, log);
+            if (acceptsTls) {
+              signal.onHangup(next::refreshCertificates);
+            }
+            return next;
+          };
       // A full GC promotes the startup objects now, so that no request waits for that later.
-      if (!server.start(signal.received(), System::gc).isEmpty()) {
+      StartedServer started = StartedServer.start(servers, signal.received(), System::gc);
+      Server server = started.server();
+      if (!started.addresses().isEmpty()) {
         SystemdNotifier.notifyReady(System.getenv(SystemdNotifier.VARIABLE), log);
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();

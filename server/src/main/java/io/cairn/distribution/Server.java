@@ -63,7 +63,12 @@ public final class Server {
   private final ClientService clients;
   private final RequestTracer tracer;
   private final StartedParts started;
+  private final AutoRejoin rejoin;
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
+
+  /** Completes if peers prove during the start that the log is lost; cancelled after the start. */
+  private final CompletableFuture<ConsensusException> loss = new CompletableFuture<>();
+
   private @Nullable Kernel opened;
 
   // Written by the start, read by the thread that handles signals.
@@ -81,7 +86,9 @@ public final class Server {
       KernelFactory opening,
       ClientService clients,
       RequestTracer tracer,
-      StartedParts started) {
+      StartedParts started,
+      AutoRejoin rejoin) {
+    this.rejoin = rejoin;
     this.config = config;
     this.log = log;
     this.home = home;
@@ -131,10 +138,30 @@ public final class Server {
       throw e;
     }
     // Log first, because stopping may also fail and terminate the process.
-    failure.hints().forEach(log::warn);
-    log.log(EventLog.Level.FATAL, "failed to start", field("error", failure.getMessage()));
+    if (startsAgainAfter(failure)) {
+      log.warn(
+          "this member has lost its log, and starts again to rejoin its cluster",
+          field("error", failure.finding()));
+    } else {
+      failure.hints().forEach(log::warn);
+      log.log(EventLog.Level.FATAL, "failed to start", field("error", failure.getMessage()));
+    }
     var _ = started.stop();
     throw failure;
+  }
+
+  /** Whether a new server can repair the cause of this server's failed start. */
+  boolean startsAgainAfter(StartException failure) {
+    return failure.isLogLost()
+        && rejoin.isEnabled()
+        && !(parts.chosen(Choice.CONSENSUS).plugin() instanceof SharedLogPlugin);
+  }
+
+  /** Passes on what the failed start of the previous server has found. Call it before the start. */
+  void continueAfter(StartException failure) {
+    if (failure.isLogLost()) {
+      rejoin.replaceMember(failure);
+    }
   }
 
   /**
@@ -200,15 +227,7 @@ public final class Server {
     try {
       home.open(
           new InitialClusterResolver(
-              config.name(),
-              config.cluster().origin(),
-              network::ask,
-              // As in etcd, a CA that the operator has configured is trusted to sign only for
-              // members.
-              tls.hasPeerCas() ? _ -> {} : network::expectCertificatesFor,
-              tls,
-              stopRequested,
-              log),
+              config.name(), config.cluster().origin(), network, tls, stopRequested, log),
           backendName,
           backend.descriptor().offers(StorageBackend.DURABLE),
           consensus,
@@ -259,9 +278,12 @@ public final class Server {
     }
     parts.logRunning();
     log.info("now serving peer traffic");
-    if (!awaitAnnounced(announced, stopRequested)) {
+    boolean isAnnounced = awaitAnnounced(announced, CompletableFuture.anyOf(stopRequested, loss));
+    requireLogKept(network);
+    if (!isAnnounced) {
       return List.of();
     }
+    rejoin.started(self.memberId());
     if (config.cluster().comparesAtStart() && self.boot() > 1) {
       requireEqualData(kernel, self);
     }
@@ -279,7 +301,32 @@ public final class Server {
         kernel.members().membership().members(),
         new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM),
         log);
+    home.findBootstrap()
+        .ifPresent(
+            origin -> rejoin.warnAboutOptions(origin, kernel.members().membership().members()));
+    kernel.enableJoins(rejoin.mode());
+    if (rejoin.isEnabled()) {
+      parts.consensus().whenLogIsLost(loss::complete);
+    }
     return kernel.start();
+  }
+
+  /**
+   * Fails if other members have shown that this directory is outdated. From now on, such a proof
+   * terminates the process, and the next process finds the refusal in the directory.
+   */
+  private void requireLogKept(MemberNetwork network) throws StartException {
+    if (!loss.cancel(false)) {
+      throw loss.join();
+    }
+    long self = home.identity().memberId();
+    if (departed.isDone()
+        && home.findBootstrap()
+            .filter(origin -> rejoin.replacesRemoved(self, origin, network))
+            .isPresent()) {
+      throw StartException.logLost(
+          "the data directory is an older copy, of a member that has been replaced");
+    }
   }
 
   /** Starts a member that adds itself to a cluster with a shared log. */

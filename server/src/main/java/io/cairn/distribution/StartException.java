@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.kernel.directory.MemberDirectory;
+import io.cairn.spi.consensus.ConsensusException;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,7 @@ public final class StartException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final transient List<String> hints;
+  private boolean isLogLost;
 
   StartException(String message) {
     super(message);
@@ -25,6 +28,25 @@ public final class StartException extends Exception {
   StartException(@Nullable String message, Throwable cause) {
     super(message == null ? cause.toString() : message, cause);
     this.hints = List.of();
+    this.isLogLost =
+        cause instanceof MemberDirectory.IdentityLost
+            || (cause instanceof ConsensusException failure && failure.isLogLost());
+  }
+
+  /** The member lacks votes or entries on which others may rely, so it cannot keep its id. */
+  static StartException logLost(String message) {
+    StartException failure = new StartException(message);
+    failure.isLogLost = true;
+    return failure;
+  }
+
+  /** The message without the remedy, which does not apply to an automatic repair. */
+  String finding() {
+    return String.valueOf(getMessage()).split("; |[.?] (?=[A-Z])", 2)[0];
+  }
+
+  boolean isLogLost() {
+    return isLogLost;
   }
 
   /** Uses etcd's wording where there is one, because scripts match it. */

@@ -9,12 +9,12 @@ import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.wire.Binding;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.network.PeerNetwork;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -31,7 +31,7 @@ public final class IncarnationGuard {
     return ("the cluster knows this member with another data directory, or with a later state "
             + "of this one, so this directory cannot be used; remove it with 'etcdctl member "
             + "remove %1$x', then add it again, and start it with an empty directory and "
-            + "--initial-cluster-state existing")
+            + "--initial-cluster-state existing; --auto-rejoin does all of this")
         .formatted(self);
   }
 
@@ -50,7 +50,7 @@ public final class IncarnationGuard {
   private final long incarnation;
   private final PeerIncarnations records;
   private final Supplier<Lane> lane;
-  private final ProcessExit exit;
+  private final Consumer<Refused> onRefusal;
 
   /** When a binding was last proposed, by member. The map has at most one entry per member. */
   private final TreeMap<Long, Proposed> proposed = new TreeMap<>();
@@ -70,17 +70,24 @@ public final class IncarnationGuard {
   /** Members that refuse connections from this one. */
   private final TreeSet<Long> refusing = new TreeSet<>();
 
+  private boolean isRefused;
+
+  /**
+   * Creates the guard of {@code core}.
+   *
+   * @param onRefusal called once; it returns only if this member will send no further message
+   */
   public IncarnationGuard(
       RaftCore core,
       long incarnation,
       PeerIncarnations records,
       Supplier<Lane> lane,
-      ProcessExit exit) {
+      Consumer<Refused> onRefusal) {
     this.core = core;
     this.incarnation = incarnation;
     this.records = records;
     this.lane = lane;
-    this.exit = exit;
+    this.onRefusal = onRefusal;
     records.know(core.configuration());
   }
 
@@ -177,13 +184,22 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Terminates the process once the refusal is recorded. Runs on this lane although it may block,
-   * because this member must not send anything in the meantime.
+   * Records and reports the refusal. Runs on this lane although it may block, because this member
+   * must not send anything in the meantime.
    */
   private void end(String why) {
+    if (isRefused) {
+      return;
+    }
+    isRefused = true;
     long self = core.self();
     records.disown(self, incarnation);
-    throw exit.fail(refused(self), new Refused(why));
+    onRefusal.accept(new Refused(why));
+  }
+
+  /** Whether the directory has been refused. The core must receive no further message then. */
+  public boolean isRefused() {
+    return isRefused;
   }
 
   private boolean hasFoundItsCluster() {

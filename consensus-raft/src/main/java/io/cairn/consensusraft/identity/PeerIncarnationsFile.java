@@ -2,6 +2,7 @@
 package io.cairn.consensusraft.identity;
 
 import io.cairn.consensusraft.identity.PeerIncarnations.Seen;
+import io.cairn.consensusraft.wal.WalDamagedException;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import java.io.IOException;
@@ -72,7 +73,7 @@ public final class PeerIncarnationsFile {
     }
     in.flip();
     if (in.remaining() < HEAD_BYTES + TAIL_BYTES || in.getLong(in.limit() - 8) != checksum(in)) {
-      throw new IOException("'" + path() + "' is damaged; remove this member, then add it again");
+      throw new WalDamagedException(path(), 0, "its checksum does not match");
     }
     int version = in.getInt();
     if (version != VERSION) {

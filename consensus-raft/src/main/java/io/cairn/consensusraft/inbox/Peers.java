@@ -27,6 +27,8 @@ public final class Peers {
   /** The frames that are being written, one per receiver. */
   private final List<Open> open = new ArrayList<>();
 
+  private boolean isMuted;
+
   private record Open(long to, FrameCodec.Writer writer) {}
 
   public Peers(PeerNetwork network, FrameCodec.Sender self) {
@@ -36,12 +38,21 @@ public final class Peers {
 
   /** Adds a message to the frame that the next {@link #flush} sends. Delivery is not guaranteed. */
   public void send(long to, PeerMessage message) {
+    if (isMuted) {
+      return;
+    }
     FrameCodec.Writer writer = writerTo(to);
     writer.add(message);
     if (writer.size() >= Scale.bytes(FRAME_BYTES)) {
       open.removeIf(frame -> frame.writer == writer);
       network.send(to, Channel.CONSENSUS, writer.finish());
     }
+  }
+
+  /** Drops the open frames and all further messages. */
+  public void mute() {
+    isMuted = true;
+    open.clear();
   }
 
   /** Sends all open frames. */

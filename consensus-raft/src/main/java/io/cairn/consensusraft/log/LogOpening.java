@@ -12,6 +12,7 @@ import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.wal.RecoveredLog;
 import io.cairn.consensusraft.wal.Wal;
+import io.cairn.consensusraft.wal.WalDamagedException;
 import io.cairn.consensusraft.wal.WalIdentity;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.consensusraft.wire.Binding;
@@ -59,8 +60,7 @@ public final class LogOpening {
       wal.releaseRecovered();
       return opened;
     } catch (IOException e) {
-      throw new ConsensusException(
-          ConsensusException.Kind.LOG, "cannot open the log: " + e.getMessage(), e);
+      throw failure("cannot open the log", e);
     }
   }
 
@@ -71,9 +71,16 @@ public final class LogOpening {
     try {
       return Wal.begin(disk, walOptions, identity);
     } catch (IOException e) {
-      throw new ConsensusException(
-          ConsensusException.Kind.LOG, "cannot read the log: " + e.getMessage(), e);
+      throw failure("cannot read the log", e);
     }
+  }
+
+  /** Converts an I/O error. Damage counts as the loss of the log; other errors may pass. */
+  public static ConsensusException failure(String what, IOException cause) {
+    String message = what + ": " + cause.getMessage();
+    return cause instanceof WalDamagedException
+        ? ConsensusException.logLost(message, cause)
+        : new ConsensusException(ConsensusException.Kind.LOG, message, cause);
   }
 
   /**
@@ -110,12 +117,12 @@ public final class LogOpening {
       RecoveredLog log = wal.recovered();
       report(log, events);
       if (log.lastIndex() < committed) {
-        throw new ConsensusException(
-            ConsensusException.Kind.LOG,
+        throw ConsensusException.logLost(
             ("the log ends at entry %d, but entry %d was committed before this start, "
                     + "so the end of the log is missing; restore the whole data directory, or "
-                    + "remove this member and add it again")
-                .formatted(log.lastIndex(), committed));
+                    + "remove this member and add it again, which --auto-rejoin does")
+                .formatted(log.lastIndex(), committed),
+            null);
       }
       if (log.lastIndex() == 0 && applied.index() == 0 && !options.bootstrap().isEmpty()) {
         return new Opened(wal, found(wal, options));
@@ -206,11 +213,12 @@ public final class LogOpening {
   }
 
   private static ConsensusException mismatch(String found) {
-    return new ConsensusException(
-        ConsensusException.Kind.LOG,
+    return ConsensusException.logLost(
         "the log does not match the storage: "
             + found
-            + "; restore both from the same point in time, or remove this member and add it again");
+            + "; restore both from the same point in time, or remove this member and add it again,"
+            + " which --auto-rejoin does",
+        null);
   }
 
   private static void report(RecoveredLog log, EventLog events) {

@@ -16,8 +16,8 @@ import io.cairn.spi.network.PeerNetwork;
 import java.util.List;
 
 /**
- * Passes messages and connection events of other members to the core. A stopping member ignores
- * them.
+ * Passes messages and connection events of other members to the core. A stopping or refused member
+ * ignores them.
  */
 @OnLane("raft")
 final class PeerMessageHandler {
@@ -57,6 +57,7 @@ final class PeerMessageHandler {
    * inputs}.
    */
   void take(RaftRequests.OfMembers said, List<Input> inputs) {
+    closed |= incarnationGuard.isRefused();
     switch (said) {
       case RaftRequests.Received received -> {
         peerMessageReceiver.taken(received);
@@ -86,7 +87,7 @@ final class PeerMessageHandler {
     switch (message) {
       case PeerMessage.Raft raft -> {
         incarnationGuard.check(raft.message());
-        if (inquiry.isOver()) {
+        if (inquiry.isOver() && !incarnationGuard.isRefused()) {
           inputs.add(new Input.Receive(raft.message()));
         }
       }

@@ -50,6 +50,7 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Consensus by Raft. */
@@ -79,6 +80,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   // Set before start(), if at all.
   private @Nullable CoreObserver observer;
+  private Predicate<ConsensusException> takesOverLoss = _ -> false;
 
   // Written once by start(); until then requests wait in the inbox.
   private volatile @Nullable RaftLoop loop;
@@ -176,6 +178,11 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   @Override
+  public void whenLogIsLost(Predicate<ConsensusException> takesOver) {
+    takesOverLoss = takesOver;
+  }
+
+  @Override
   public long truncatedIndex() {
     return LogOpening.cutIndex(options, sizes.wal(), disk);
   }
@@ -216,6 +223,11 @@ public final class RaftConsensus implements Consensus, MetricSource {
     long electionNanos = options.electionMillis() * NANOS_PER_MILLI;
     LogWork logWork = new LogWork(opened.wal(), events, exit, looksOn, time, metrics);
     log = logWork;
+    Peers peers =
+        new Peers(
+            network,
+            new FrameCodec.Sender(
+                options.memberId(), options.incarnation(), options.boot(), lastIndexOf(opened)));
     RaftLoop started =
         new RaftLoop(
             core,
@@ -230,13 +242,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
                 membership),
             inbox,
             new RaftLoop.Network(
-                new Peers(
-                    network,
-                    new FrameCodec.Sender(
-                        options.memberId(),
-                        options.incarnation(),
-                        options.boot(),
-                        lastIndexOf(opened))),
+                peers,
                 peerMessageReceiver,
                 exchange,
                 new IncarnationGuard(
@@ -244,7 +250,10 @@ public final class RaftConsensus implements Consensus, MetricSource {
                     options.incarnation(),
                     records,
                     new LazyLane(scheduler, "peer-records"),
-                    exit),
+                    refusal -> {
+                      peers.mute();
+                      var _ = reportLoss(refusal);
+                    }),
                 new PeerInquiry(core, settings().electionTicks(), network),
                 ElectionTickAdvance.of(core, settings().electionTicks(), options, network, events)),
             new RaftLoop.Surroundings(time, events, looksOn),
@@ -365,24 +374,29 @@ public final class RaftConsensus implements Consensus, MetricSource {
       return PeerIncarnations.open(
           new PeerIncarnationsFile(disk, sizes.wal().directory()), events, observer);
     } catch (IOException e) {
-      throw new ConsensusException(
-          ConsensusException.Kind.LOG,
-          "cannot read the records of other members: " + e.getMessage(),
-          e);
+      throw LogOpening.failure("cannot read the records of other members", e);
     }
   }
 
-  /** Terminates the process if other members have refused this data directory before. */
+  /** Fails if other members have refused this data directory before. */
   private void checkOwnDirectory(PeerIncarnations records) {
     long self = options.memberId();
     if (options.goesOnAlone()) {
       records.own(self);
       records.save();
     } else if (records.refuses(self, options.incarnation(), options.boot()) != null) {
-      throw exit.fail(
-          IncarnationGuard.refused(self),
-          new IncarnationGuard.Refused("refused at an earlier start"));
+      throw reportLoss(new IncarnationGuard.Refused("refused at an earlier start"));
     }
+  }
+
+  /** Terminates the process, unless the owner of this engine takes over. */
+  private ConsensusException reportLoss(IncarnationGuard.Refused refusal) {
+    String message = IncarnationGuard.refused(options.memberId());
+    ConsensusException loss = ConsensusException.logLost(message, refusal);
+    if (!takesOverLoss.test(loss)) {
+      throw exit.fail(message, refusal);
+    }
+    return loss;
   }
 
   private void scheduleTick(RaftLoop running) {

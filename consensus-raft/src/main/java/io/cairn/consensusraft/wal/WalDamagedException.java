@@ -9,7 +9,8 @@ import java.io.IOException;
 public final class WalDamagedException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  WalDamagedException(String file, long offset, String found) {
+  /** Reports what was found at an offset of a file in the log's directory. */
+  public WalDamagedException(String file, long offset, String found) {
     super(
         "the log is damaged in '"
             + file
@@ -17,6 +18,7 @@ public final class WalDamagedException extends IOException {
             + offset
             + ": "
             + found
-            + "; restore the file, or remove this member from the cluster and add it again");
+            + "; restore the file, or remove this member from the cluster and add it again, which"
+            + " --auto-rejoin does");
   }
 }

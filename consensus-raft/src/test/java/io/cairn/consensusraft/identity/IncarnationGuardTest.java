@@ -50,7 +50,9 @@ final class IncarnationGuardTest {
             7,
             records,
             Records::new,
-            (what, cause) -> new AssertionError(what, cause));
+            refusal -> {
+              throw refusal;
+            });
 
     tick(guard, records, 6);
     int whileWriting = writes.size();

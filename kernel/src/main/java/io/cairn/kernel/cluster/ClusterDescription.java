@@ -15,13 +15,19 @@ import java.util.List;
  *
  * <p>A protobuf message with 1 the layout's version, 2 cluster id, 3 member (repeated: 1 id, 2
  * {@link MemberFormat}), 4 former member's id (repeated), 5 the version that the cluster has agreed
- * on, 6 the id of the responding member, 7 the feature level. Unknown fields are skipped.
+ * on, 6 the id of the responding member, 7 the feature level, 8 its {@link JoinMode}. Unknown
+ * fields are skipped.
  *
  * @param clusterId the cluster
  * @param memberId the responding member
  * @param membership its registry, as of its last applied entry
+ * @param joinMode how the responding member takes part in automatic membership changes
  */
-public record ClusterDescription(long clusterId, long memberId, Membership membership) {
+public record ClusterDescription(
+    long clusterId, long memberId, Membership membership, JoinMode joinMode) {
+  /** The description of an initial member that has no data directory and waits for the others. */
+  public static final ClusterDescription UNFOUNDED = new ClusterDescription(0, 0, Membership.EMPTY);
+
   private static final int LAYOUT = 1;
   private static final int TAG_LAYOUT = 0x08;
   private static final int TAG_CLUSTER = 0x10;
@@ -30,8 +36,14 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
   private static final int TAG_VERSION = 0x2a;
   private static final int TAG_SENDER = 0x30;
   private static final int TAG_LEVEL = 0x38;
+  private static final int TAG_JOIN_MODE = 0x40;
   private static final int TAG_ID = 0x08;
   private static final int TAG_ATTRIBUTES = 0x12;
+
+  /** The description of a member that makes no automatic changes. */
+  public ClusterDescription(long clusterId, long memberId, Membership membership) {
+    this(clusterId, memberId, membership, JoinMode.MANUAL);
+  }
 
   /** Encodes the description. */
   public Bytes encode() {
@@ -48,6 +60,9 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
     MemberFormat.writeBytes(out, TAG_VERSION, Bytes.utf8(membership.clusterVersion()));
     MemberFormat.writeVarint(out, TAG_SENDER, memberId);
     MemberFormat.writeVarint(out, TAG_LEVEL, membership.level());
+    if (joinMode != JoinMode.MANUAL) {
+      MemberFormat.writeVarint(out, TAG_JOIN_MODE, joinMode.code);
+    }
     return Bytes.of(out.toByteArray());
   }
 
@@ -60,6 +75,7 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
     long memberId = 0;
     String version = "";
     int level = FeatureLevel.OLDEST;
+    JoinMode joinMode = JoinMode.MANUAL;
     List<Member> members = new ArrayList<>();
     List<Long> removed = new ArrayList<>();
     WireCursor in = new WireCursor(message);
@@ -73,6 +89,7 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
         case TAG_VERSION -> version = in.bytes().toUtf8();
         case TAG_SENDER -> memberId = in.varint();
         case TAG_LEVEL -> level = Math.toIntExact(in.varint());
+        case TAG_JOIN_MODE -> joinMode = JoinMode.of(in.varint());
         default -> in.skip(tag);
       }
     }
@@ -81,7 +98,10 @@ public record ClusterDescription(long clusterId, long memberId, Membership membe
           "the cluster description has format " + layout + "; this version reads format " + LAYOUT);
     }
     return new ClusterDescription(
-        clusterId, memberId, new Membership(members, removed, version, "", List.of(), level));
+        clusterId,
+        memberId,
+        new Membership(members, removed, version, "", List.of(), level),
+        joinMode);
   }
 
   private static Member member(WireCursor in) {

@@ -145,6 +145,11 @@ public final class ClusterFacade implements ClusterService {
     return administer(caller, () -> leaderForwarder.run(caller, new Promoting(caller, id)));
   }
 
+  /** Asks the leader to promote this member, which is a learner. */
+  CompletableFuture<Members> promoteSelf() {
+    return leaderForwarder.run(Caller.LOCAL, new Promoting(Caller.LOCAL, memberStatus.memberId()));
+  }
+
   /** Serves a request that another member forwards to this member, the leader. */
   public CompletionStage<PeerResponse> serve(PeerRequest.Promote request) {
     return leads()
@@ -248,7 +253,7 @@ public final class ClusterFacade implements ClusterService {
    * Proposes a change, and retries while consensus refuses it because another change is pending or
    * the leader is new. A refused change had no effect, so retrying is safe.
    */
-  private CompletableFuture<Membership> propose(Caller caller, MemberChange change) {
+  CompletableFuture<Membership> propose(Caller caller, MemberChange change) {
     CompletableFuture<Membership> result = new CompletableFuture<>();
     propose(caller, change, result, context.time().nanos() + timeoutNanos);
     return result;

@@ -29,6 +29,10 @@ public final class MemberLifecycle {
 
   // Written by the thread that starts the member, and read by the one that stops it.
   private volatile @Nullable SelfRegistration registration;
+  private volatile @Nullable SelfPromotion promotion;
+
+  // Written before the start, and read by the network.
+  private volatile JoinMode joinMode = JoinMode.MANUAL;
 
   /**
    * Starts to serve requests for the description of the cluster; the registry must have been
@@ -74,8 +78,20 @@ public final class MemberLifecycle {
     members.listen(reach);
     members.listen(removalDetector);
     network.describe(() ->
-        new ClusterDescription(options.clusterId(), options.memberId(), members.membership())
+        new ClusterDescription(
+                options.clusterId(), options.memberId(), members.membership(), joinMode)
             .encode());
+  }
+
+  /** Takes part in automatic membership changes. Call it before {@link #start}. */
+  public void enableJoins(JoinMode mode, ClusterFacade cluster) {
+    joinMode = mode;
+    if (mode != JoinMode.MANUAL) {
+      network.respondToJoins(new JoinService(context, members, network, cluster, mode));
+    }
+    if (mode == JoinMode.VOTER) {
+      promotion = new SelfPromotion(context, members, network, cluster);
+    }
   }
 
   /** Passes the recovered peer URLs to the network. Call it before consensus starts. */
@@ -91,7 +107,12 @@ public final class MemberLifecycle {
    */
   public CompletableFuture<Void> start() {
     agreement.start();
-    return attributesPublisher.start();
+    CompletableFuture<Void> published = attributesPublisher.start();
+    SelfPromotion wanted = promotion;
+    if (wanted != null) {
+      var _ = published.thenRun(wanted::schedule);
+    }
+    return published;
   }
 
   /**
@@ -126,6 +147,10 @@ public final class MemberLifecycle {
     SelfRegistration running = registration;
     if (running != null) {
       running.stop();
+    }
+    SelfPromotion wanted = promotion;
+    if (wanted != null) {
+      wanted.stop();
     }
     attributesPublisher.stop();
     agreement.stop();

@@ -43,6 +43,11 @@ final class PeerUrls {
     return parsed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(parsed));
   }
 
+  /** Whether both lists have the same URLs, in any order. */
+  static boolean areSame(List<String> one, List<String> other) {
+    return one.containsAll(other) && other.containsAll(one);
+  }
+
   /** Whether {@code rest}, from the colon on, may follow the scheme. */
   private static boolean isWellFormed(String scheme, String rest) {
     return switch (scheme) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -47,6 +48,15 @@ public final class MemberDirectory {
    * member's own log and engine need the space more, and the snapshot can be sent again.
    */
   static final long FREE_BYTES_MIN = 128 << 20;
+
+  /** The identity of the member is missing or unreadable, although the member has other files. */
+  public static final class IdentityLost extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    private IdentityLost(String message) {
+      super(message);
+    }
+  }
 
   private final Disk disk;
   private final EngineListing listing;
@@ -160,6 +170,27 @@ public final class MemberDirectory {
     listing.sync();
   }
 
+  /**
+   * Moves the files of a member that its cluster has removed to the pending repair. The identity is
+   * moved first, so that the remainder after a crash is reported as {@link IdentityLost}.
+   *
+   * @param linkedLog selects the log's files if {@link #WAL} is a link to an operator's directory.
+   *     The link and the other files stay
+   */
+  public void setAside(Repairs repairs, Optional<Predicate<String>> linkedLog) throws IOException {
+    repairs.keepAside(FORMAT);
+    for (String name : disk.list(MEMBER)) {
+      String path = MEMBER + "/" + name;
+      if (path.equals(WAL) && linkedLog.isPresent()) {
+        for (String file : disk.list(WAL).stream().filter(linkedLog.get()).toList()) {
+          repairs.keepAside(WAL + "/" + file);
+        }
+      } else if (!name.equals("LOCK")) {
+        repairs.keepAside(path);
+      }
+    }
+  }
+
   /** Makes FORMAT and CURRENT consistent after {@link EngineSwap} has put an engine in use. */
   void settleBackend() throws IOException {
     MemberIdentity identity =
@@ -268,9 +299,9 @@ public final class MemberDirectory {
   }
 
   private IllegalStateException damaged(String file, String what) {
-    return new IllegalStateException(
+    return new IdentityLost(
         ("the file '%s' of data directory '%s' is damaged: %s. Restore the directory from a backup,"
-                + " or remove the member and add it again")
+                + " or remove the member and add it again, which --auto-rejoin does")
             .formatted(file, shownPath, what));
   }
 

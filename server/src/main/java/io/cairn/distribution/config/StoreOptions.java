@@ -127,6 +127,11 @@ final class StoreOptions {
             URLS,
             "http://localhost:2379",
             "URLs by which clients reach this member.")
+        .add(
+            "auto-rejoin",
+            BOOL,
+            "false",
+            "Join, or return after the loss of the log, without an operator.")
         .add("strict-reconfig-check", BOOL, "true", "Refuse changes that endanger a quorum.")
         .add("pre-vote", BOOL, "true", "Run a pre-vote before an election.")
         .add("auto-compaction-mode", TEXT, "periodic", "'periodic' or 'revision'.")

@@ -3,6 +3,7 @@ package io.cairn.spi.consensus;
 
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Replicates commands to all members in one order (C1-C16).
@@ -89,6 +90,16 @@ public interface Consensus {
   default long silentNanos(long member) {
     return 0;
   }
+
+  /**
+   * Registers an alternative to terminating the process when other members prove that this member
+   * has {@linkplain ConsensusException#isLogLost lost its log}. Call it before {@link #start}. If
+   * {@code takesOver} returns true, the engine sends no further message, and the caller stops it.
+   * An engine may ignore the call.
+   *
+   * @param takesOver called on a lane or within {@link #start}; must not block
+   */
+  default void whenLogIsLost(Predicate<ConsensusException> takesOver) {}
 
   /** Stops participating in consensus and closes the log (C12). */
   void stop();

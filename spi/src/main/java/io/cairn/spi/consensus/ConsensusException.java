@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.consensus;
 
+import org.jspecify.annotations.Nullable;
+
 /** A request to a consensus engine failed. */
 public final class ConsensusException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -20,17 +22,38 @@ public final class ConsensusException extends RuntimeException {
   }
 
   private final Kind kind;
+  private final boolean isLogLost;
 
   /** Creates a failure; the message says what was expected, what was found and what to do. */
   public ConsensusException(Kind kind, String message) {
     super(message);
     this.kind = kind;
+    this.isLogLost = false;
   }
 
   /** Creates a failure with a cause. */
   public ConsensusException(Kind kind, String message, Throwable cause) {
+    this(kind, message, cause, false);
+  }
+
+  private ConsensusException(
+      Kind kind, String message, @Nullable Throwable cause, boolean isLogLost) {
     super(message, cause);
     this.kind = kind;
+    this.isLogLost = isLogLost;
+  }
+
+  /** Creates a failure of kind {@link Kind#LOG} for which {@link #isLogLost} is true. */
+  public static ConsensusException logLost(String message, @Nullable Throwable cause) {
+    return new ConsensusException(Kind.LOG, message, cause, true);
+  }
+
+  /**
+   * Whether the log lacks votes or entries on which other members may rely. The member must not
+   * take part under its id again. This is false if the log only cannot be read at the moment.
+   */
+  public boolean isLogLost() {
+    return isLogLost;
   }
 
   /** The kind of the failure. */

@@ -2,6 +2,7 @@
 package io.cairn.spi.network;
 
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,6 +27,12 @@ public interface MemberNetwork extends PeerNetwork {
    * their URLs. The server calls this if the hosts come from a source that could be forged.
    */
   void expectCertificatesFor(String name);
+
+  /**
+   * Responds to {@link #ask} with {@code description} until {@link #start}. Without this call, or
+   * if the network ignores it, such requests fail.
+   */
+  default void describeUntilStart(Bytes description) {}
 
   /** Accepts connections of other members and connects to them, with this identity. */
   void start(long clusterId, long memberId, long incarnation, long boot);

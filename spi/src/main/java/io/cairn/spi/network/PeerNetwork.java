@@ -5,7 +5,9 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,19 @@ public interface PeerNetwork {
   interface Responder {
     /** Responds to one request; the stage may fail. */
     CompletionStage<Bytes> respond(long from, Bytes request);
+  }
+
+  /** Responds to processes that ask to become members. */
+  @FunctionalInterface
+  @OnLane("network")
+  interface JoinResponder {
+    /**
+     * Responds to one request; the stage may fail.
+     *
+     * @param isCertifiedFor whether the caller has presented a verified peer certificate that is
+     *     valid for the host of a peer URL (N2)
+     */
+    CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes request);
   }
 
   /** Observes connections. */
@@ -159,4 +174,19 @@ public interface PeerNetwork {
 
   /** Requests the description ({@link #describe}) of the member at a peer URL. */
   CompletionStage<Bytes> ask(String url, long timeoutNanos);
+
+  /**
+   * Registers the only responder for {@link #askToJoin}. Register it before the first request. A
+   * network that carries no such requests ignores it.
+   */
+  default void respondToJoins(JoinResponder responder) {}
+
+  /**
+   * Sends a request of at most 32 KiB to the {@link JoinResponder} of the member at a peer URL. The
+   * caller need not be a member. By default the stage fails.
+   */
+  default CompletionStage<Bytes> askToJoin(String url, Bytes request, long timeoutNanos) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this peer network does not carry requests to join"));
+  }
 }

@@ -8,6 +8,8 @@
  * <ul>
  *   <li>N1 Messages between two members on one channel arrive in order or not at all, and possibly
  *       late; nothing is delivered twice by one connection.
+ *   <li>N2 A request to join counts as certified for a peer URL only if the caller has presented a
+ *       certificate that was verified and is valid for the host of that URL.
  * </ul>
  *
  * <p>Start reading at {@link PeerNetwork}.

@@ -3,6 +3,7 @@ package io.cairn.networkgrpc;
 
 import io.cairn.http2.ErrorCode;
 import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.http2.grpc.MessageBuffer;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
@@ -62,6 +63,13 @@ final class BatchStream implements Http2Stream.Listener {
   /** Sends {@code frames} as one batch. */
   static void send(Http2Stream stream, List<Frame> frames) {
     MessageBuffer.send(stream, FrameBatch.sizeOf(frames), out -> FrameBatch.write(frames, out));
+  }
+
+  /** Sends {@code message} as the whole response to a call. */
+  static void respond(Http2Stream stream, Bytes message) {
+    stream.writeHeaders(GrpcHeaders.RESPONSE);
+    send(stream, List.of(Frame.message(message)));
+    stream.writeTrailers(GrpcHeaders.SUCCESS);
   }
 
   @Override

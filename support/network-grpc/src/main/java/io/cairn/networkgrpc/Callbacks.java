@@ -4,6 +4,7 @@ package io.cairn.networkgrpc;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.network.PeerNetwork.Gate;
+import io.cairn.spi.network.PeerNetwork.JoinResponder;
 import io.cairn.spi.network.PeerNetwork.Receiver;
 import io.cairn.spi.network.PeerNetwork.Refusal;
 import io.cairn.spi.network.PeerNetwork.Responder;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registered receivers, responder, watcher and gate. Threads that start the member register
@@ -34,6 +36,10 @@ final class Callbacks {
   volatile Gate gate = (member, incarnation, boot) -> null;
   volatile Supplier<Bytes> evidence = () -> Bytes.EMPTY;
   volatile Supplier<Bytes> description = () -> Bytes.EMPTY;
+  volatile @Nullable Bytes descriptionUntilStart;
+  volatile JoinResponder joinResponder =
+      (_, _) ->
+          CompletableFuture.failedStage(new IOException("this member serves no requests to join"));
 
   void receive(Channel channel, Receiver receiver) {
     receivers.put(channel, receiver);

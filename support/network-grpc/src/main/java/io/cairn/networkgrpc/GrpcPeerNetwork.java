@@ -3,6 +3,7 @@ package io.cairn.networkgrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.http2.HeaderField;
 import io.cairn.http2.PeerHttpEndpoints;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
@@ -336,7 +337,27 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   }
 
   @Override
+  public void describeUntilStart(Bytes description) {
+    callbacks.descriptionUntilStart = description;
+  }
+
+  @Override
+  public void respondToJoins(JoinResponder responder) {
+    callbacks.joinResponder = responder;
+  }
+
+  @Override
   public CompletionStage<Bytes> ask(String url, long timeoutNanos) {
+    return probe(url, PeerMethods.DESCRIBE, List.of(), timeoutNanos);
+  }
+
+  @Override
+  public CompletionStage<Bytes> askToJoin(String url, Bytes request, long timeoutNanos) {
+    return probe(url, PeerMethods.JOIN, List.of(JoinCall.header(request)), timeoutNanos);
+  }
+
+  private CompletionStage<Bytes> probe(
+      String url, String path, List<HeaderField> headers, long timeoutNanos) {
     NetworkLoop running;
     NameLookup lookup;
     synchronized (this) {
@@ -364,13 +385,13 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       return response.minimalCompletionStage();
     }
     var _ = response.whenComplete((result, failure) -> inquiries.decrementAndGet());
-    PeerProbe.Network network =
-        new PeerProbe.Network(new Dialer(running, options, tls), scheduler, running);
+    PeerProbe.Request request =
+        new PeerProbe.Request(new Dialer(running, options, tls), scheduler, running, path, headers);
     running.execute(() ->
         lookup.find(
             address,
             timeoutNanos,
-            found -> PeerProbe.begin(network, address, found, timeoutNanos, response)));
+            found -> PeerProbe.begin(request, address, found, timeoutNanos, response)));
     return response.minimalCompletionStage();
   }
 }

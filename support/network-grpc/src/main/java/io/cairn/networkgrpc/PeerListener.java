@@ -14,6 +14,7 @@ import io.cairn.http2.PeerHttpEndpoints;
 import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
 import io.grpc.Status;
 import io.netty.bootstrap.ServerBootstrap;
@@ -169,7 +170,10 @@ final class PeerListener {
       String path = HeaderField.find(headers, ":path");
       PeerNetwork.Channel channel = PeerMethods.channelAt(path);
       Acceptor present = acceptor;
-      if (present == null) {
+      Bytes early = callbacks.descriptionUntilStart;
+      if (present == null && early != null && PeerMethods.DESCRIBE.equals(path)) {
+        BatchStream.respond(stream, early);
+      } else if (present == null) {
         stream.writeTrailers(
             GrpcHeaders.trailersOnly(Status.UNAVAILABLE.withDescription("the member is starting")));
       } else if (channel != null) {
@@ -177,9 +181,10 @@ final class PeerListener {
         present.accept(channel, stream, headers, address).ifPresent(streams::add);
       } else if (PeerMethods.DESCRIBE.equals(path)) {
         // The request is not read, because it is always the same.
-        stream.writeHeaders(GrpcHeaders.RESPONSE);
-        BatchStream.send(stream, List.of(Frame.message(callbacks.description.get())));
-        stream.writeTrailers(GrpcHeaders.SUCCESS);
+        BatchStream.respond(stream, callbacks.description.get());
+      } else if (PeerMethods.JOIN.equals(path)) {
+        JoinCall.serve(
+            stream, headers, TlsGate.identityOf(connection), callbacks.joinResponder, loop);
       } else {
         stream.writeTrailers(
             GrpcHeaders.trailersOnly(

@@ -14,6 +14,12 @@ final class PeerMethods {
   /** Requests the description of the cluster; open to every client. */
   static final String DESCRIBE = "/cairn.Peer/Describe";
 
+  /** Asks to become a member. The request is in the header {@link #JOIN_REQUEST}. */
+  static final String JOIN = "/cairn.Peer/Join";
+
+  /** A header carries the request, so that the limit on headers bounds it. */
+  static final String JOIN_REQUEST = "cairn-join-bin";
+
   /**
    * A member needs one stream per connection. The HTTP/2 pings are a fallback for idle connections;
    * links send their own pings sooner.

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Requests the description of the cluster from the member at an address, on a new connection. */
+/** Sends one request to the member at an address, on a new connection and without a handshake. */
 @OnLane("peer-network")
 final class PeerProbe implements OutgoingCall.Listener {
   private final String url;
@@ -22,7 +22,7 @@ final class PeerProbe implements OutgoingCall.Listener {
   private final Scheduler.Cancellable timeout;
 
   private PeerProbe(
-      Network network,
+      Request request,
       PeerUrl url,
       InetSocketAddress address,
       long timeoutNanos,
@@ -30,19 +30,24 @@ final class PeerProbe implements OutgoingCall.Listener {
       throws IOException {
     this.url = url.text();
     this.response = response;
-    this.call = network.dialer.call(url, address, PeerMethods.DESCRIBE, List.of(), this);
-    this.timeout = network.scheduler.after(timeoutNanos, network.loop, this::expired);
+    this.call = request.dialer.call(url, address, request.path, request.headers, this);
+    this.timeout = request.scheduler.after(timeoutNanos, request.loop, this::expired);
   }
 
-  /** The parts of the network that a probe needs. */
-  record Network(Dialer dialer, Scheduler scheduler, NetworkLoop loop) {}
+  /** The parts of the network that a probe needs, and its request. */
+  record Request(
+      Dialer dialer,
+      Scheduler scheduler,
+      NetworkLoop loop,
+      String path,
+      List<HeaderField> headers) {}
 
   /**
    * Tries the addresses of {@code url} in turn until one responds. Each gets an equal share of the
    * timeout. Completes {@code response} on the loop.
    */
   static void begin(
-      Network network,
+      Request request,
       PeerUrl url,
       List<InetSocketAddress> addresses,
       long timeoutNanos,
@@ -55,18 +60,18 @@ final class PeerProbe implements OutgoingCall.Listener {
     long share = timeoutNanos / addresses.size();
     CompletableFuture<Bytes> first = new CompletableFuture<>();
     var _ =
-        first.whenComplete((description, failure) -> {
+        first.whenComplete((message, failure) -> {
           if (failure == null) {
-            response.complete(description);
+            response.complete(message);
           } else if (addresses.size() == 1) {
             response.completeExceptionally(failure);
           } else {
             List<InetSocketAddress> others = addresses.subList(1, addresses.size());
-            begin(network, url, others, timeoutNanos - share, response);
+            begin(request, url, others, timeoutNanos - share, response);
           }
         });
     try {
-      var _ = new PeerProbe(network, url, addresses.getFirst(), share, first);
+      var _ = new PeerProbe(request, url, addresses.getFirst(), share, first);
     } catch (IOException e) {
       first.completeExceptionally(e);
     }
@@ -80,7 +85,7 @@ final class PeerProbe implements OutgoingCall.Listener {
 
   @Override
   public void onHandshake(List<HeaderField> headers) {
-    // The description comes without a handshake.
+    // The response comes without a handshake.
   }
 
   @Override

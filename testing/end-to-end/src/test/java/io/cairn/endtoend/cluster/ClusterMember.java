@@ -56,12 +56,10 @@ final class ClusterMember implements AutoCloseable {
     this.flags = flags;
     this.clientPort = ServerProcess.freePort(address);
     int peerPort = ServerProcess.freePort(address);
-    this.listenPeerUrl = "http://" + host + ":" + peerPort;
+    String scheme = flags.contains("--peer-client-cert-auth") ? "https://" : "http://";
+    this.listenPeerUrl = scheme + host + ":" + peerPort;
     this.peerUrl =
-        "http://"
-            + host
-            + ":"
-            + links.open(name, address, new InetSocketAddress(address, peerPort));
+        scheme + host + ":" + links.open(name, address, new InetSocketAddress(address, peerPort));
     this.client = new GrpcClient(host, clientPort);
     this.process = ServerProcess.prepare(command(), clientPort, log);
   }
@@ -109,6 +107,11 @@ final class ClusterMember implements AutoCloseable {
 
   String name() {
     return name;
+  }
+
+  /** The member's IP address. */
+  String host() {
+    return host;
   }
 
   Path dataDir() {
@@ -190,11 +193,16 @@ final class ClusterMember implements AutoCloseable {
 
   /** Loses everything that it has stored. */
   void wipe() throws IOException {
-    if (!Files.exists(dataDir)) {
+    deleteTree(dataDir);
+  }
+
+  /** Deletes a directory with its content, if it exists. */
+  static void deleteTree(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
       return;
     }
     List<Path> all;
-    try (Stream<Path> paths = Files.walk(dataDir)) {
+    try (Stream<Path> paths = Files.walk(directory)) {
       all = paths.sorted(Comparator.reverseOrder()).toList();
     }
     for (Path path : all) {

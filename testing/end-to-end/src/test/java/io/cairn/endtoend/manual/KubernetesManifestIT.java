@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,25 +31,26 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  */
 final class KubernetesManifestIT {
   private static final Path MANIFEST = Path.of("../../docs/kubernetes/cairn.yaml");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String NAMESPACE = "default";
 
   /** What the head of the manifest tells the reader to make. */
   private static final String CERTIFICATE =
       "member=cairn-0.cairn.default.svc,cairn-1.cairn.default.svc,cairn-2.cairn.default.svc,"
-          + "cairn-client.default.svc,localhost";
+          + "cairn-3.cairn.default.svc,cairn-4.cairn.default.svc,cairn-client.default.svc,localhost";
 
   @TempDir Path folder;
 
   @Test
-  void podsFormAClusterAndAnswerTheirProbes() throws Exception {
+  void podsFormAClusterThatSurvivesALostVolumeAndScalesUp() throws Exception {
     String text = Files.readString(MANIFEST);
     assertThat(text).contains(CERTIFICATE);
     Node set = documentOfKind(text, "StatefulSet").at("spec");
     Node container = set.at("template").at("spec").at("containers").list().getFirst();
     makeCertificates();
+    int replicas = set.at("replicas").number();
     List<String> hosts =
-        IntStream.range(0, set.at("replicas").number())
+        IntStream.rangeClosed(0, replicas)
             .mapToObj(i -> "127.%d.%d.%d".formatted(1 + unique() / 250, 1 + unique() % 250, i + 1))
             .toList();
     Files.write(
@@ -59,21 +61,46 @@ final class KubernetesManifestIT {
     List<ServerProcess> pods = new ArrayList<>();
 
     try {
-      for (int i = 0; i < hosts.size(); i++) {
+      for (int i = 0; i < replicas; i++) {
         ServerProcess pod = pod(container, "cairn-" + i, hosts.get(i));
         pods.add(pod);
         pod.launch();
       }
 
       // Ports of their own: nothing else listens at these addresses.
-      for (String host : hosts) {
+      for (String host : hosts.subList(0, replicas)) {
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
           answers(container, container.at(probe).at("httpGet"), host);
         }
       }
+
+      // The first pod loses its volume, and a fourth pod starts at the same time.
+      pods.getFirst().kill();
+      Files.move(folder.resolve("cairn-0"), folder.resolve("lost"));
+      pods.getFirst().launch();
+      pods.add(pod(container, "cairn-" + replicas, hosts.getLast()));
+      pods.getLast().launch();
+      for (String host : hosts) {
+        // A learner is not ready.
+        answers(container, container.at("readinessProbe").at("httpGet"), host);
+      }
+      assertThat(identity(folder.resolve("cairn-0"), "member"))
+          .isNotEqualTo(identity(folder.resolve("lost"), "member"));
+      for (String pod : List.of("cairn-0", "cairn-" + replicas)) {
+        assertThat(identity(folder.resolve(pod), "cluster"))
+            .isEqualTo(identity(folder.resolve("lost"), "cluster"));
+      }
     } finally {
       pods.forEach(ServerProcess::close);
     }
+  }
+
+  /** A line of the identity that is stored in a volume. */
+  private static String identity(Path volume, String name) throws IOException {
+    return Files.readAllLines(volume.resolve("data/member/FORMAT")).stream()
+        .filter(line -> line.startsWith(name + " "))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static long unique() {

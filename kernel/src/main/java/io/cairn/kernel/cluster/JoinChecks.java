@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import io.cairn.spi.store.Member;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the leader admits a process, and removes the member that the process replaces.
+ *
+ * @param membership the members, as of a read index
+ * @param self the leader
+ * @param modes the modes of the members that have just responded, including the leader
+ * @param stableNanos how long a member must have been connected to count as healthy
+ * @param learnersMax the configured limit on learners
+ */
+record JoinChecks(
+    Membership membership,
+    long self,
+    PeerHealth health,
+    Map<Long, JoinMode> modes,
+    long stableNanos,
+    int learnersMax) {
+  /** The reason to refuse {@code request} now, with advice for an operator; null to admit it. */
+  @Nullable String refusalOf(JoinRequest request) {
+    Member old = membership.findMember(request.replaces()).orElse(null);
+    if (membership.isRemoved(request.id())) {
+      return "the id of the request has been removed";
+    }
+    if (membership.isTaken(request.peerUrls(), request.replaces())
+        || (old != null && !PeerUrls.areSame(old.peerUrls(), request.peerUrls()))) {
+      return "a peer URL of the request belongs to another member; compare"
+          + " --initial-advertise-peer-urls with 'etcdctl member list'";
+    }
+    if (old != null
+        && (old.id() == self || health.connectedNanos(old.id()) != PeerHealth.DISCONNECTED)) {
+      return "member %s has these peer URLs and is still connected; stop one of the two processes"
+          .formatted(shown(old));
+    }
+    List<Member> others = othersThan(request.replaces());
+    for (Member other : others) {
+      if (modes.get(other.id()) == JoinMode.MANUAL) {
+        return manual(shown(other));
+      }
+    }
+    String unhealthy = refusalForHealth(others);
+    if (unhealthy != null) {
+      return unhealthy;
+    }
+    // A learner may always be replaced. Otherwise two lost learners would wait for each other.
+    if (old == null || !old.learner()) {
+      for (Member other : others) {
+        if (other.learner() && modes.get(other.id()) != JoinMode.LEARNER) {
+          return ("members join one at a time, and learner %s is not a voter yet; if it will not"
+                  + " return, run 'etcdctl member remove %s'")
+              .formatted(shown(other), MemberIds.text(other.id()));
+        }
+      }
+    }
+    if (learnersAfter(request) > learnersMax) {
+      return "the cluster has no place for another learner; raise --max-learners";
+    }
+    return others.size() >= ClusterFacade.MEMBERS_MAX ? "the cluster has too many members" : null;
+  }
+
+  /** The number of learners once {@code request} is admitted. */
+  int learnersAfter(JoinRequest request) {
+    return (int) othersThan(request.replaces()).stream().filter(Member::learner).count() + 1;
+  }
+
+  /** The refusal in a cluster with a member that permits no automatic changes. */
+  static String manual(String member) {
+    return ("member %s runs without --auto-rejoin; set that option on all members, or use 'etcdctl"
+            + " member remove' and 'member add', and start this member with an empty data directory"
+            + " and --initial-cluster-state existing")
+        .formatted(member);
+  }
+
+  /** The healthy voters must be a majority of all voters, including the one that is replaced. */
+  private @Nullable String refusalForHealth(List<Member> others) {
+    List<Member> voters = others.stream().filter(other -> !other.learner()).toList();
+    List<String> unhealthy =
+        voters.stream().filter(voter -> !isHealthy(voter.id())).map(JoinChecks::shown).toList();
+    return 2 * (voters.size() - unhealthy.size()) > membership.voters().size()
+        ? null
+        : "the healthy voters are not a majority; check members " + unhealthy;
+  }
+
+  private boolean isHealthy(long voter) {
+    return voter == self
+        || (modes.containsKey(voter)
+            && health.connectedNanos(voter) >= stableNanos
+            && health.isInSync(voter));
+  }
+
+  private List<Member> othersThan(long id) {
+    return membership.members().stream().filter(member -> member.id() != id).toList();
+  }
+
+  /** The id of a member, with its name if it has one. */
+  static String shown(Member member) {
+    return MemberIds.text(member.id())
+        + (member.name().isEmpty() ? "" : " (" + member.name() + ")");
+  }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import java.util.stream.Stream;
+
+/** How a member takes part in automatic membership changes. */
+public enum JoinMode {
+  /** Only an operator changes the membership. Releases without automatic changes have this mode. */
+  MANUAL(0),
+  /** The member admits others while it leads. As a learner, it asks for its own promotion. */
+  VOTER(1),
+  /** The member admits others while it leads. As a learner, it stays a learner. */
+  LEARNER(2);
+
+  /** The number in a {@link ClusterDescription}. */
+  final int code;
+
+  JoinMode(int code) {
+    this.code = code;
+  }
+
+  /** The mode with that code; an unknown one permits nothing. */
+  static JoinMode of(long code) {
+    return Stream.of(values()).filter(mode -> mode.code == code).findAny().orElse(MANUAL);
+  }
+}

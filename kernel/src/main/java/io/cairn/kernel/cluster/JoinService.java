@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+/**
+ * The leader's side of an automatic join: it removes the member that the caller replaces, and adds
+ * the caller as a learner. Both are ordinary membership changes. The leader keeps no state between
+ * requests, so the caller's next request continues after a failure at any step.
+ */
+@ThreadSafe
+final class JoinService implements PeerNetwork.JoinResponder {
+  /** A member is stable once it has been connected for this many election timeouts. */
+  static final int STABLE_ELECTIONS = 2;
+
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ServiceContext context;
+  private final MemberRegistry members;
+  private final PeerNetwork network;
+  private final PeerHealth health;
+  private final ClusterFacade cluster;
+  private final JoinMode mode;
+  private final long electionNanos;
+
+  // Set by the network's lane when a request begins, and cleared by the lane that completes it.
+  private final AtomicBoolean isBusy = new AtomicBoolean();
+
+  // Written by the lane that logs a refusal. A race costs one additional line in the log.
+  private volatile long quietUntilNanos;
+
+  JoinService(
+      ServiceContext context,
+      MemberRegistry members,
+      PeerNetwork network,
+      ClusterFacade cluster,
+      JoinMode mode) {
+    this.context = context;
+    this.members = members;
+    this.network = network;
+    this.health = new NetworkHealth(network, context.consensus());
+    this.cluster = cluster;
+    this.mode = mode;
+    this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
+    this.quietUntilNanos = context.time().nanos();
+  }
+
+  @Override
+  public CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes message) {
+    JoinRequest request;
+    try {
+      request = JoinRequest.decode(message);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    return serve(isCertifiedFor, request)
+        .thenApply(response -> {
+          warnIfRefused(request, response);
+          return response.encode();
+        });
+  }
+
+  private CompletableFuture<JoinResponse> serve(
+      Predicate<String> isCertifiedFor, JoinRequest request) {
+    if (!leads()) {
+      return CompletableFuture.completedFuture(JoinResponse.NOT_LEADER);
+    }
+    if (!request.peerUrls().stream().allMatch(isCertifiedFor)) {
+      return refused(
+          "the caller has no peer certificate for the host of its peer URL; --auto-rejoin needs"
+              + " https peer URLs, --peer-client-cert-auth, and a certificate that names that"
+              + " host");
+    }
+    if (request.clusterId() != context.options().clusterId()) {
+      return refused("the request is for another cluster");
+    }
+    if (!isBusy.compareAndSet(false, true)) {
+      return refused("members join one at a time, and another request is in progress");
+    }
+    return poll(request)
+        .thenCompose(modes -> context.barrier().pass().thenApply(_ -> modes))
+        .thenComposeAsync(modes -> decide(request, modes), context.background()::execute)
+        .exceptionally(failure ->
+            JoinResponse.refused(
+                "the leader could not change the membership: " + StoreFutures.cause(failure)))
+        .whenComplete((_, _) -> isBusy.set(false));
+  }
+
+  /** Asks the connected members for their modes. A member that does not respond is left out. */
+  private CompletableFuture<Map<Long, JoinMode>> poll(JoinRequest request) {
+    List<String> urls =
+        members.membership().members().stream()
+            .filter(member -> member.id() != request.replaces())
+            .filter(member -> health.connectedNanos(member.id()) != PeerHealth.DISCONNECTED)
+            .flatMap(member -> member.peerUrls().stream())
+            .toList();
+    return Survey.of(network, urls, Survey.timeoutNanos(electionNanos))
+        .thenApply(survey -> {
+          Map<Long, JoinMode> modes = new TreeMap<>();
+          modes.put(context.options().memberId(), mode);
+          survey.descriptions().values().stream()
+              .filter(description -> description.clusterId() == request.clusterId())
+              .forEach(description -> modes.put(description.memberId(), description.joinMode()));
+          return modes;
+        });
+  }
+
+  private CompletableFuture<JoinResponse> decide(JoinRequest request, Map<Long, JoinMode> modes) {
+    Membership now = members.membership();
+    if (!leads()) {
+      return CompletableFuture.completedFuture(JoinResponse.NOT_LEADER);
+    }
+    if (now.findMember(request.id()).isPresent()) {
+      return CompletableFuture.completedFuture(JoinResponse.ADMITTED);
+    }
+    JoinChecks checks =
+        new JoinChecks(
+            now,
+            context.options().memberId(),
+            health,
+            modes,
+            STABLE_ELECTIONS * electionNanos,
+            context.options().cluster().learnersMax());
+    String refusal = checks.refusalOf(request);
+    if (refusal != null) {
+      return refused(refusal);
+    }
+    // The entry carries the number of learners, so it has no effect if another leader has admitted
+    // a learner in the meantime.
+    MemberChange add =
+        MemberChange.add(request.id(), request.peerUrls(), true, checks.learnersAfter(request));
+    return now.findMember(request.replaces())
+        .map(this::remove)
+        .orElseGet(() -> CompletableFuture.completedFuture(now))
+        .thenCompose(_ -> cluster.propose(Caller.LOCAL, add))
+        .thenApply(_ -> {
+          context
+              .log()
+              .info(
+                  "added a learner at its own request",
+                  field("added-peer-id", MemberIds.text(request.id())),
+                  field("added-peer-peer-urls", request.peerUrls()));
+          return JoinResponse.ADMITTED;
+        });
+  }
+
+  /** Proposes the removal once, because the checks are not valid for a later attempt. */
+  private CompletableFuture<Membership> remove(Member old) {
+    return context
+        .proposer()
+        .proposeChange(MemberChange.remove(old.id()).encode(), Membership.class)
+        .thenApply(after -> {
+          context
+              .log()
+              .warn(
+                  "removed a member that has lost its log; it returns under a new id",
+                  field("removed-remote-peer-id", MemberIds.text(old.id())),
+                  field("removed-remote-peer-urls", old.peerUrls()));
+          return after;
+        });
+  }
+
+  private boolean leads() {
+    return context.memberStatus().leadership().self();
+  }
+
+  private static CompletableFuture<JoinResponse> refused(String refusal) {
+    return CompletableFuture.completedFuture(JoinResponse.refused(refusal));
+  }
+
+  private void warnIfRefused(JoinRequest request, JoinResponse response) {
+    long now = context.time().nanos();
+    if (!response.refusal().isEmpty() && now - quietUntilNanos >= 0) {
+      quietUntilNanos = now + WARNING_INTERVAL_NANOS;
+      context
+          .log()
+          .warn(
+              "refused a request to join",
+              field("peer-urls", request.peerUrls()),
+              field("reason", response.refusal()));
+    }
+  }
+}

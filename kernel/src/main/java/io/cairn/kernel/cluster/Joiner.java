@@ -1,0 +1,333 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Member;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds an id for a process that has no usable log. The process asks the leader to admit it under a
+ * new id, in place of the member that has its peer URLs, and repeats the request until it succeeds.
+ *
+ * <p>The new id is random and exists only in this object until the cluster lists it. The caller
+ * then creates one directory for it. So no vote or acknowledgement was ever sent under that id. If
+ * the process crashes first, the next one draws another id and replaces the unused learner.
+ */
+@OnLane("join")
+public final class Joiner {
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** A request to join takes this many round trips: a survey, a read index and two changes. */
+  private static final int REQUEST_STEPS = 4;
+
+  /**
+   * The ids of a process.
+   *
+   * @param members the members of the running cluster that it joins; none if it founds a cluster
+   */
+  public record Ids(long clusterId, long memberId, List<Member> members) {}
+
+  /**
+   * What the process knows about itself.
+   *
+   * @param contacts the peer URLs of other members; for an initial member, all of the others
+   * @param clusterId the cluster that its directory belongs to; 0 if that is unknown
+   * @param formerId the id that it had; 0 if that is unknown
+   * @param founder its ids as an initial member; empty if it must not found a cluster
+   * @param takesAddedId whether it takes the id of an added member that has never started
+   */
+  public record Candidate(
+      List<String> peerUrls,
+      List<String> contacts,
+      long clusterId,
+      long formerId,
+      Optional<Ids> founder,
+      boolean takesAddedId) {}
+
+  /**
+   * The environment of the process.
+   *
+   * @param lane runs this class; it may block
+   * @param newIds draws ids that are random and not 0
+   */
+  public record Environment(
+      PeerNetwork network,
+      Scheduler scheduler,
+      Lane lane,
+      TimeSource time,
+      LongSupplier newIds,
+      EventLog log,
+      int electionMillis) {}
+
+  private final Candidate candidate;
+  private final Environment environment;
+  private final Consumer<Member> beforeReplacing;
+  private final long electionNanos;
+  private final CompletableFuture<Ids> result = new CompletableFuture<>();
+
+  private long id;
+
+  /** The peer URLs of the voters in the latest responses. The leader may be among them only. */
+  private List<String> learnedUrls = List.of();
+
+  private String lastReason = "";
+  private long quietUntilNanos;
+
+  /**
+   * Creates a joiner that has not started.
+   *
+   * @param beforeReplacing called before each request that would remove a member; an exception
+   *     fails the join
+   */
+  public Joiner(Candidate candidate, Environment environment, Consumer<Member> beforeReplacing) {
+    this.candidate = candidate;
+    this.environment = environment;
+    this.beforeReplacing = beforeReplacing;
+    this.electionNanos = TimeUnit.MILLISECONDS.toNanos(environment.electionMillis());
+    this.id = environment.newIds().getAsLong();
+  }
+
+  /** Starts. The result has no timeout; cancelling it stops the attempts. Any thread. */
+  @OnLane("any")
+  public CompletableFuture<Ids> start() {
+    environment.lane().execute(this::survey);
+    return result;
+  }
+
+  /**
+   * Whether a member at one of {@code contacts} has removed {@code removed}, and lists another
+   * member with the same peer URLs. The directory of {@code removed} is then an outdated copy.
+   */
+  @OnLane("any")
+  public static CompletableFuture<Boolean> hasSuccessor(
+      PeerNetwork network,
+      List<String> contacts,
+      long removed,
+      List<String> peerUrls,
+      long timeoutNanos) {
+    return Survey.of(network, contacts, timeoutNanos)
+        .thenApply(survey ->
+            survey.running().values().stream()
+                .map(ClusterDescription::membership)
+                .anyMatch(now -> now.isRemoved(removed) && findAt(peerUrls, now).isPresent()));
+  }
+
+  private void survey() {
+    if (result.isDone()) {
+      return;
+    }
+    Set<String> urls = new TreeSet<>(candidate.contacts());
+    urls.addAll(learnedUrls);
+    candidate.peerUrls().forEach(urls::remove);
+    then(Survey.of(environment.network(), urls, Survey.timeoutNanos(electionNanos)), this::decide);
+  }
+
+  private void decide(Survey survey) {
+    Collection<ClusterDescription> running = survey.running().values();
+    Optional<Ids> founder =
+        candidate.founder().filter(ids -> running.stream().allMatch(each -> awaits(each, ids)));
+    if (founder.isPresent()) {
+      found(founder.get(), survey);
+      return;
+    }
+    Set<String> clusters = new TreeSet<>();
+    running.forEach(each -> clusters.add(MemberIds.text(each.clusterId())));
+    if (candidate.clusterId() != 0) {
+      clusters.add(MemberIds.text(candidate.clusterId()));
+    }
+    if (clusters.size() > 1) {
+      retry(
+          "this member and its contacts belong to different clusters, %s; check --initial-cluster"
+                  .formatted(clusters)
+              + " and the data directory",
+          survey);
+      return;
+    }
+    for (ClusterDescription cluster : running) {
+      if (cluster.membership().level() > FeatureLevel.NEWEST) {
+        retry("the cluster uses features of a newer release; upgrade this member", survey);
+        return;
+      }
+      Member former = cluster.membership().findMember(candidate.formerId()).orElse(null);
+      if (former != null && !PeerUrls.areSame(former.peerUrls(), candidate.peerUrls())) {
+        retry(
+            ("member %s has the peer URLs %s; name them in --initial-advertise-peer-urls and"
+                    + " --initial-cluster, or remove that member")
+                .formatted(JoinChecks.shown(former), former.peerUrls()),
+            survey);
+        return;
+      }
+      if (cluster.membership().isRemoved(id)) {
+        id = environment.newIds().getAsLong();
+      }
+    }
+    for (ClusterDescription cluster : running) {
+      Member listed = findAt(candidate.peerUrls(), cluster.membership()).orElse(null);
+      if (listed != null && isOwn(listed, running)) {
+        result.complete(new Ids(cluster.clusterId(), listed.id(), cluster.membership().members()));
+        return;
+      }
+    }
+    if (!running.isEmpty()) {
+      learnedUrls =
+          running.stream()
+              .flatMap(each -> each.membership().voters().stream())
+              .flatMap(voter -> voter.peerUrls().stream())
+              .distinct()
+              .toList();
+    }
+    request(survey);
+  }
+
+  private boolean isOwn(Member listed, Collection<ClusterDescription> running) {
+    return listed.id() == id
+        || (candidate.takesAddedId()
+            && listed.name().isEmpty()
+            && running.stream().noneMatch(each -> hasStarted(listed.id(), each.membership())));
+  }
+
+  /** Whether the described cluster still waits for the first start of an initial member. */
+  private static boolean awaits(ClusterDescription cluster, Ids founder) {
+    return cluster.clusterId() == founder.clusterId()
+        && !hasStarted(founder.memberId(), cluster.membership());
+  }
+
+  private static boolean hasStarted(long member, Membership membership) {
+    return membership.isRemoved(member)
+        || membership.findMember(member).filter(found -> !found.clientUrls().isEmpty()).isPresent();
+  }
+
+  /**
+   * Founds the cluster only if all other initial members confirm that it is new. A silent member
+   * may hold the only remaining copy of the data.
+   */
+  private void found(Ids founder, Survey survey) {
+    Map<String, ClusterDescription> running = survey.running();
+    List<String> silent =
+        candidate.contacts().stream()
+            .filter(url ->
+                !running.containsKey(url)
+                    && !ClusterDescription.UNFOUNDED.equals(survey.descriptions().get(url)))
+            .toList();
+    if (silent.isEmpty()) {
+      result.complete(founder);
+    } else {
+      retry(
+          "a new cluster is founded only when all initial members respond; start the members at "
+              + silent,
+          survey);
+    }
+  }
+
+  /** Sends the request to every member that permits it. Only the leader acts on it. */
+  private void request(Survey survey) {
+    List<CompletableFuture<JoinResponse>> responses = new ArrayList<>();
+    survey
+        .running()
+        .forEach((url, cluster) -> {
+          if (cluster.joinMode() != JoinMode.MANUAL) {
+            responses.add(request(url, cluster, survey));
+          }
+        });
+    then(
+        CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new)),
+        _ -> responded(responses.stream().map(CompletableFuture::join).toList(), survey));
+  }
+
+  private CompletableFuture<JoinResponse> request(
+      String url, ClusterDescription cluster, Survey survey) {
+    Optional<Member> old = findAt(candidate.peerUrls(), cluster.membership());
+    old.ifPresent(beforeReplacing);
+    JoinRequest request =
+        new JoinRequest(
+            cluster.clusterId(), id, old.map(Member::id).orElse(0L), candidate.peerUrls());
+    return environment
+        .network()
+        .askToJoin(url, request.encode(), REQUEST_STEPS * Survey.timeoutNanos(electionNanos))
+        .thenApply(JoinResponse::decode)
+        .exceptionally(failure -> {
+          survey.failed(url, failure);
+          return JoinResponse.NOT_LEADER;
+        })
+        .toCompletableFuture();
+  }
+
+  private void responded(List<JoinResponse> responses, Survey survey) {
+    if (responses.stream().anyMatch(JoinResponse::isAdmitted)) {
+      survey(); // The leader's description lists this member now.
+      return;
+    }
+    Stream<String> refusals =
+        responses.stream().map(JoinResponse::refusal).filter(refusal -> !refusal.isEmpty());
+    Stream<String> manual =
+        survey.running().values().stream()
+            .filter(cluster -> cluster.joinMode() == JoinMode.MANUAL)
+            .map(cluster -> JoinChecks.manual(MemberIds.text(cluster.memberId())));
+    retry(
+        Stream.concat(refusals, manual)
+            .findFirst()
+            .orElse(
+                "no leader responds; start a majority of the members. If a majority has lost its"
+                    + " data, an operator has to decide between restoring a backup and"
+                    + " --force-new-cluster on a remaining member"),
+        survey);
+  }
+
+  private void retry(String reason, Survey survey) {
+    long now = environment.time().nanos();
+    if (!reason.equals(lastReason) || now - quietUntilNanos >= 0) {
+      lastReason = reason;
+      quietUntilNanos = now + WARNING_INTERVAL_NANOS;
+      environment
+          .log()
+          .warn(
+              "this member cannot join its cluster yet, and keeps trying",
+              field("reason", reason),
+              field("unreachable", List.copyOf(survey.failures().values())));
+    }
+    var _ = environment.scheduler().after(electionNanos / 2, environment.lane(), this::survey);
+  }
+
+  /** Continues on the lane. An exception of {@code next} fails the join. */
+  private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
+    var _ =
+        step.thenAcceptAsync(
+                value -> {
+                  if (!result.isDone()) {
+                    next.accept(value);
+                  }
+                },
+                environment.lane()::execute)
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(StoreFutures.cause(failure));
+              }
+            });
+  }
+
+  private static Optional<Member> findAt(List<String> peerUrls, Membership membership) {
+    return membership.members().stream()
+        .filter(member -> PeerUrls.areSame(member.peerUrls(), peerUrls))
+        .findFirst();
+  }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Member;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the leader to promote this learner once it is stable and in sync. The learner drives this
+ * step, so it needs no record and continues after a restart of either member.
+ */
+@ThreadSafe
+final class SelfPromotion {
+  private final ServiceContext context;
+  private final MemberRegistry members;
+  private final PeerNetwork network;
+  private final ClusterFacade cluster;
+  private final long electionNanos;
+
+  // Set once when the kernel stops; checked at the beginning of each attempt.
+  private volatile boolean stopped;
+
+  SelfPromotion(
+      ServiceContext context, MemberRegistry members, PeerNetwork network, ClusterFacade cluster) {
+    this.context = context;
+    this.members = members;
+    this.network = network;
+    this.cluster = cluster;
+    this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
+  }
+
+  /** Schedules the next attempt. The first call must follow the publication of the attributes. */
+  void schedule() {
+    var _ = context.scheduler().after(electionNanos / 4, context.background(), this::attempt);
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  private void attempt() {
+    Membership now = members.membership();
+    if (stopped || now.findMember(context.options().memberId()).filter(Member::learner).isEmpty()) {
+      return;
+    }
+    if (!isStable(now)) {
+      schedule();
+      return;
+    }
+    // The read barrier shows that this member has applied all entries that were committed before.
+    var _ =
+        context
+            .barrier()
+            .pass()
+            .thenCompose(_ -> cluster.promoteSelf())
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                context.log().info("this member is in sync and has been promoted to a voter");
+              } else {
+                context
+                    .log()
+                    .info(
+                        "this learner cannot be promoted yet",
+                        field("error", StoreFutures.cause(failure).toString()));
+                schedule();
+              }
+            });
+  }
+
+  /** Whether this member has lasting connections with the leader and a majority of the voters. */
+  private boolean isStable(Membership now) {
+    long leader = context.memberStatus().leadership().leader();
+    long stable = now.voters().stream().filter(voter -> isStable(voter.id())).count();
+    return leader != 0 && isStable(leader) && 2 * stable > now.voters().size();
+  }
+
+  private boolean isStable(long member) {
+    return network.connectedNanos(member) >= JoinService.STABLE_ELECTIONS * electionNanos;
+  }
+}

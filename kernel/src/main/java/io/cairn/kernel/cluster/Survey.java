@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.network.PeerNetwork;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The descriptions that the processes at several peer URLs give of their cluster.
+ *
+ * @param descriptions the responses, by URL
+ * @param failures the reason for each URL without a valid response
+ */
+record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> failures) {
+  /** The timeout of a request, which includes a connection and a TLS handshake. */
+  static long timeoutNanos(long electionNanos) {
+    return 2 * electionNanos + TimeUnit.SECONDS.toNanos(1);
+  }
+
+  /** Asks all URLs concurrently. The result never fails. */
+  static CompletableFuture<Survey> of(
+      PeerNetwork network, Collection<String> urls, long timeoutNanos) {
+    Survey survey = new Survey(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
+    return CompletableFuture.allOf(
+            urls.stream()
+                .map(url -> survey.ask(network, url, timeoutNanos))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> survey);
+  }
+
+  private CompletableFuture<?> ask(PeerNetwork network, String url, long timeoutNanos) {
+    return network
+        .ask(url, timeoutNanos)
+        .thenApply(ClusterDescription::decode)
+        .thenAccept(description -> descriptions.put(url, description))
+        .exceptionally(failure -> {
+          failed(url, failure);
+          return null;
+        })
+        .toCompletableFuture();
+  }
+
+  /** Records that a request to {@code url} has failed. */
+  void failed(String url, Throwable failure) {
+    failures.put(url, String.valueOf(StoreFutures.cause(failure).getMessage()));
+  }
+
+  /** The responses of members that know their cluster, by URL. */
+  Map<String, ClusterDescription> running() {
+    Map<String, ClusterDescription> running = new TreeMap<>(descriptions);
+    running.values().removeIf(description -> description.membership().members().isEmpty());
+    return running;
+  }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cairn.kernel.virtual.NoLog;
+import io.cairn.spi.environment.Disk;
+import io.cairn.virtualtime.PowerCut;
+import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualTime;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+final class SetAsideTest {
+  private final VirtualTime time = new VirtualTime();
+
+  @Test
+  void powerCutNeverLeavesAnIdentityWithAPartOfItsFiles() throws IOException {
+    boolean isComplete = false;
+    for (int operations = 0; !isComplete; operations++) {
+      VirtualDisk disk = new VirtualDisk();
+      var _ = new MemberDirectory(disk, "data").create("lmdb", 7, 1, 5);
+      SmallFile.replace(disk, "member/wal/PEERS", "refused");
+      SmallFile.replace(disk, "member/engine-1/data", "keys");
+      disk.cutPowerAfter(operations);
+      try {
+        setAside(disk, Optional.empty());
+        isComplete = true;
+      } catch (PowerCut cut) {
+        disk.powerCut(new Random(operations));
+      }
+
+      VirtualDisk found = disk.afterPowerCut();
+      if (found.exists("member/FORMAT")) {
+        assertThat(found.paths())
+            .contains("member/wal/PEERS", "member/engine-1/data", "member/CURRENT");
+      } else if (!found.list("member").isEmpty()) {
+        assertThatThrownBy(new MemberDirectory(found, "data")::read)
+            .isInstanceOf(MemberDirectory.IdentityLost.class);
+      }
+      setAside(found, Optional.empty());
+      assertThat(found.list("member")).isEmpty();
+    }
+  }
+
+  @Test
+  void otherFilesInAnOperatorsLogDirectoryStay() throws IOException {
+    VirtualDisk disk = new VirtualDisk();
+    var _ = new MemberDirectory(disk, "data").create("lmdb", 7, 1, 5);
+    SmallFile.replace(disk, "member/wal/PEERS", "refused");
+    SmallFile.replace(disk, "member/wal/notes", "of the operator");
+
+    setAside(disk, Optional.of("PEERS"::equals));
+
+    assertThat(disk.paths())
+        .containsExactlyInAnyOrder(
+            "member/wal/notes",
+            "repairs/HISTORY",
+            "repairs/1/member/FORMAT",
+            "repairs/1/member/CURRENT",
+            "repairs/1/member/wal/PEERS");
+  }
+
+  private void setAside(Disk disk, Optional<Predicate<String>> linkedLog) throws IOException {
+    Repairs repairs = new Repairs(disk, time, new NoLog(), 0);
+    repairs.load();
+    repairs.begin(Repair.Kind.REJOIN, "test");
+    new MemberDirectory(disk, "data").setAside(repairs, linkedLog);
+  }
+}

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import io.cairn.distribution.config.ServerConfig;
+import io.cairn.environment.FileFailure;
+import io.cairn.environment.ThreadLanes;
+import io.cairn.kernel.cluster.ClusterDescription;
+import io.cairn.kernel.cluster.JoinMode;
+import io.cairn.kernel.cluster.Joiner;
+import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.directory.Repair;
+import io.cairn.kernel.directory.Repairs;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.store.Member;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The server's part of {@code --auto-rejoin}. A start that finds the log lost is stopped, and the
+ * next {@link Server} of the process is told of the loss. That server obtains a new id from the
+ * cluster. Only then does it set the old files aside. The loss is not stored: a new process finds
+ * it again, unless an operator has restored the files.
+ */
+@Singleton
+final class AutoRejoin {
+  private final ServerConfig config;
+  private final ThreadLanes lanes;
+  private final TimeSource time;
+  private final Rng rng;
+  private final EventLog log;
+  private final Repairs repairs;
+
+  /** The loss that the previous start of this process found; null if there was none. */
+  private @Nullable StartException loss;
+
+  /** Whether this start has recorded its repair. Owned by the join lane while a join runs. */
+  private boolean isRecorded;
+
+  @Inject
+  AutoRejoin(
+      ServerConfig config,
+      ThreadLanes lanes,
+      TimeSource time,
+      Rng rng,
+      EventLog log,
+      Repairs repairs) {
+    this.config = config;
+    this.lanes = lanes;
+    this.time = time;
+    this.rng = rng;
+    this.log = log;
+    this.repairs = repairs;
+  }
+
+  /** Whether the option is in effect. A member that forces a new cluster has none to rejoin. */
+  boolean isEnabled() {
+    return config.values().isTrue("auto-rejoin") && !config.cluster().forceNew();
+  }
+
+  JoinMode mode() {
+    if (!isEnabled()) {
+      return JoinMode.MANUAL;
+    }
+    return config.values().isTrue("learner-serves-reads") ? JoinMode.LEARNER : JoinMode.VOTER;
+  }
+
+  /** Makes this start replace the member, whose log an earlier start found lost. */
+  void replaceMember(StartException why) {
+    loss = why;
+  }
+
+  boolean replacesMember() {
+    return loss != null;
+  }
+
+  /**
+   * Obtains the ids of a member without a data directory. This blocks until the cluster admits the
+   * member, or all initial members confirm that the cluster is new.
+   */
+  Bootstrap.Outcome join(Bootstrap bootstrap, MemberNetwork network, CompletableFuture<?> stop)
+      throws StartException {
+    Joiner.Candidate candidate = bootstrap.candidate();
+    if (candidate.founder().isPresent()) {
+      network.describeUntilStart(ClusterDescription.UNFOUNDED.encode());
+    }
+    return await(candidate, network, stop);
+  }
+
+  /**
+   * Obtains a new id for a member that has lost its log. This blocks until the cluster admits it.
+   *
+   * @param former the identity in the directory, if it can be read
+   */
+  Bootstrap.Outcome rejoin(
+      Bootstrap bootstrap,
+      Optional<MemberIdentity> former,
+      MemberNetwork network,
+      CompletableFuture<?> stop)
+      throws StartException {
+    StartException why = Objects.requireNonNull(loss);
+    if (bootstrap.contacts().isEmpty()) {
+      throw new StartException(
+          String.valueOf(why.getMessage()),
+          List.of("--auto-rejoin needs the URL of another member in --initial-cluster"));
+    }
+    long formerId = former.map(MemberIdentity::memberId).orElse(0L);
+    record(formerId, why.finding());
+    return await(
+        new Joiner.Candidate(
+            bootstrap.peerUrls(),
+            bootstrap.contacts(),
+            former.map(MemberIdentity::clusterId).orElse(0L),
+            formerId,
+            Optional.empty(),
+            false),
+        network,
+        stop);
+  }
+
+  private Bootstrap.Outcome await(
+      Joiner.Candidate candidate, MemberNetwork network, CompletableFuture<?> stop)
+      throws StartException {
+    CompletableFuture<Joiner.Ids> result =
+        new Joiner(
+                candidate,
+                new Joiner.Environment(
+                    network,
+                    lanes,
+                    lanes.lane("join"),
+                    time,
+                    () -> rng.next() | 1,
+                    log,
+                    config.cluster().electionMillis()),
+                old -> record(old.id(), "the data directory is empty"))
+            .start();
+    var _ = stop.whenComplete((_, _) -> result.cancel(false));
+    try {
+      Joiner.Ids ids = result.get();
+      return new Bootstrap.Outcome(ids.clusterId(), ids.memberId(), ids.members());
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      throw new StartException(cause.getMessage(), cause);
+    } catch (CancellationException e) {
+      throw new StartException("the member was stopped before it joined its cluster", e);
+    } catch (InterruptedException e) {
+      result.cancel(false);
+      Thread.currentThread().interrupt();
+      throw new StartException("the start was interrupted", e);
+    }
+  }
+
+  /**
+   * Records the repair before a member is removed. The replacement of each id counts towards the
+   * limit once, however often the process is restarted.
+   */
+  private void record(long replaced, String why) {
+    if (isRecorded) {
+      return;
+    }
+    isRecorded = true;
+    try {
+      if (findPending().filter(repair -> !replaces(repair, replaced)).isPresent()) {
+        repairs.abandon();
+      }
+      repairs.begin(Repair.Kind.REJOIN, prefixOf(replaced) + why);
+    } catch (IOException e) {
+      throw new IllegalStateException("cannot record the repair: " + FileFailure.describe(e), e);
+    }
+  }
+
+  /**
+   * Whether the directory of a removed member is to be replaced. That is so if the member has
+   * rejoined since the directory was copied, or is about to. An operator's removal stands.
+   */
+  boolean replacesRemoved(long removed, Bootstrap bootstrap, MemberNetwork network) {
+    long timeoutNanos =
+        TimeUnit.MILLISECONDS.toNanos(DataDirectory.requestTimeoutMillis(config.cluster()));
+    return isEnabled()
+        && (findPending().filter(repair -> replaces(repair, removed)).isPresent()
+            || Joiner.hasSuccessor(
+                    network, bootstrap.contacts(), removed, bootstrap.peerUrls(), timeoutNanos)
+                .join());
+  }
+
+  /** Ends a pending repair, once member {@code self} has its cluster's data. */
+  void started(long self) throws IOException {
+    Optional<Repair> pending = findPending();
+    if (pending.isPresent() && replaces(pending.get(), self)) {
+      repairs.abandon(); // An operator has restored the files.
+    } else if (pending.isPresent()) {
+      repairs.finish();
+    }
+  }
+
+  /** Warns about options with which this member could not rejoin. */
+  void warnAboutOptions(Bootstrap bootstrap, List<Member> members) {
+    if (isEnabled() && !bootstrap.peerUrls().stream().allMatch(url -> url.startsWith("https:"))) {
+      log.warn(
+          "--auto-rejoin admits no member without https peer URLs and --peer-client-cert-auth");
+    }
+    if (isEnabled() && bootstrap.contacts().isEmpty() && members.size() > 1) {
+      log.warn(
+          "--initial-cluster names no other member, so this member would found a second cluster if"
+              + " it lost its data directory; add the other members to that option");
+    }
+  }
+
+  private Optional<Repair> findPending() {
+    return repairs.findPending().filter(repair -> repair.kind() == Repair.Kind.REJOIN);
+  }
+
+  private static boolean replaces(Repair repair, long member) {
+    return repair.cause().startsWith(prefixOf(member));
+  }
+
+  private static String prefixOf(long member) {
+    return (member == 0 ? "unknown member" : "member " + MemberIds.text(member)) + ": ";
+  }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * A server whose start has returned.
+ *
+ * @param addresses the addresses bound for clients; none if the server was stopped early
+ */
+record StartedServer(Server server, List<InetSocketAddress> addresses) {
+  /**
+   * Starts a server. A start that finds damage which the member can repair is stopped, and a new
+   * server continues, because the parts of a server cannot be started twice.
+   *
+   * @param recovered runs once the state is loaded, before any peer or client is served
+   * @throws StartException if the start fails; the log has the reason, and nothing is left running
+   */
+  static StartedServer start(
+      Supplier<Server> servers, CompletableFuture<?> stopRequested, Runnable recovered)
+      throws StartException {
+    Server server = servers.get();
+    while (true) {
+      try {
+        return new StartedServer(server, server.start(stopRequested, recovered));
+      } catch (StartException failure) {
+        if (!server.startsAgainAfter(failure)) {
+          throw failure;
+        }
+        server = servers.get();
+        server.continueAfter(failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.networkgrpc;
+
+import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Stream;
+import io.cairn.http2.grpc.GrpcHeaders;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.tls.TlsIdentity;
+import io.grpc.Status;
+import io.netty.util.NetUtil;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Serves a request to join, and matches the caller's certificate with peer URLs. */
+@OnLane("peer-network")
+final class JoinCall {
+  private JoinCall() {}
+
+  /** The header that carries {@code request}. */
+  static HeaderField header(Bytes request) {
+    return new HeaderField(
+        PeerMethods.JOIN_REQUEST,
+        Base64.getEncoder().withoutPadding().encodeToString(request.toByteArray()));
+  }
+
+  /**
+   * Passes the request in {@code headers} to {@code responder}, and sends the response.
+   *
+   * @param caller from the caller's verified certificate; null if there is none
+   */
+  static void serve(
+      Http2Stream stream,
+      List<HeaderField> headers,
+      @Nullable TlsIdentity caller,
+      PeerNetwork.JoinResponder responder,
+      NetworkLoop loop) {
+    String text = HeaderField.find(headers, PeerMethods.JOIN_REQUEST);
+    Bytes request;
+    try {
+      request = Bytes.of(Base64.getDecoder().decode(text == null ? "" : text));
+    } catch (IllegalArgumentException e) {
+      fail(stream, Status.INVALID_ARGUMENT.withDescription("the request is not Base64"));
+      return;
+    }
+    var _ =
+        responder
+            .respond(url -> caller != null && isValidFor(caller, url), request)
+            .whenComplete((response, failure) ->
+                loop.execute(() -> {
+                  if (failure != null) {
+                    fail(stream, Status.UNAVAILABLE.withDescription(failure.getMessage()));
+                  } else if (!stream.isClosed()) {
+                    BatchStream.respond(stream, response);
+                  }
+                }));
+  }
+
+  private static void fail(Http2Stream stream, Status status) {
+    stream.writeTrailers(GrpcHeaders.trailersOnly(status));
+  }
+
+  /** Whether a subject alternative name matches the host. A wildcard stands for the first label. */
+  static boolean isValidFor(TlsIdentity caller, String peerUrl) {
+    PeerUrl url;
+    try {
+      url = PeerUrl.parse(peerUrl);
+    } catch (IllegalArgumentException e) {
+      return false; // No certificate is valid for a URL without a host.
+    }
+    byte[] address = NetUtil.createByteArrayFromIpAddressString(url.host());
+    if (address != null) {
+      return caller.names().stream()
+          .anyMatch(
+              name -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
+    }
+    String host =
+        url.host().endsWith(".") ? url.host().substring(0, url.host().length() - 1) : url.host();
+    int dot = host.indexOf('.');
+    return caller.names().stream()
+        .anyMatch(name ->
+            name.equalsIgnoreCase(host)
+                || (dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot))));
+  }
+}
