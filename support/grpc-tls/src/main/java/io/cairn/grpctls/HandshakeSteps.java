@@ -7,9 +7,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +22,17 @@ import org.jspecify.annotations.Nullable;
  * verifies its certificate. The end of the input would close the connection before the request has
  * been decrypted, and before the handler that would keep the connection open exists.
  *
+ * <p>The remote side has {@link TlsHandshake#SECONDS_MAX} for its part of the handshake. The time
+ * that steps wait for a thread and run is not counted. Otherwise a burst of clients would time out
+ * because of this member's own queue, and the work already done for them would be lost.
+ *
  * <p><b>Threads.</b> The event loop of the connection.
  */
 final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Executor {
   private final HandshakeThreads threads;
   private final MemoryCharge memory;
   private @Nullable ChannelHandlerContext context;
+  private @Nullable PausableTimeout timeout;
   private int running;
   private boolean hasSucceeded;
   private boolean hasInputEnded;
@@ -41,6 +48,18 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
+    String message = "handshake timed out after " + TlsHandshake.SECONDS_MAX + " s";
+    timeout =
+        new PausableTimeout(
+            added.executor(),
+            TimeUnit.SECONDS.toNanos(TlsHandshake.SECONDS_MAX),
+            () -> added.fireExceptionCaught(new SslHandshakeTimeoutException(message)));
+    timeout.resume();
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext removed) {
+    timeout().pause();
   }
 
   @Override
@@ -49,6 +68,7 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
     boolean isOfFirstHandshake = !hasSucceeded;
     if (isOfFirstHandshake) {
       running++;
+      timeout().pause();
       allowHalfClosure(true);
     }
     ReadLimit limit = new ReadLimit();
@@ -88,6 +108,7 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
    */
   void succeeded() {
     hasSucceeded = true;
+    timeout().pause();
     memory.close();
     allowHalfClosure(false);
     if (running == 0) {
@@ -110,6 +131,7 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
       return;
     }
     if (!hasSucceeded) {
+      timeout().resume();
       allowHalfClosure(false);
     }
     if (hasInputEnded) {
@@ -126,6 +148,10 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
 
   private void allowHalfClosure(boolean isAllowed) {
     var _ = context().channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, isAllowed);
+  }
+
+  private PausableTimeout timeout() {
+    return Objects.requireNonNull(timeout, "not in a pipeline");
   }
 
   private ChannelHandlerContext context() {

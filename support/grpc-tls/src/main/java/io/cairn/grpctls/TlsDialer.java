@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /** Adds TLS to an outgoing connection. */
 public final class TlsDialer implements TlsHandshake.Outcome {
-  /** How long a handshake may take. */
+  /** How long the remote side may take for a handshake. */
   public static final long HANDSHAKE_MILLIS_MAX =
       TimeUnit.SECONDS.toMillis(TlsHandshake.SECONDS_MAX);
 

@@ -16,6 +16,11 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** etcd's handshake timeout, on both sides of a connection. */
   static final long SECONDS_MAX = 10;
 
+  /**
+   * The limit that includes this member's own time, which {@link HandshakeSteps} does not count.
+   */
+  private static final long TOTAL_SECONDS_MAX = 60;
+
   private final TlsEngines engines;
   private final HandshakeSteps steps;
   private final SslHandler tls;
@@ -49,7 +54,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     this.tls = new SslHandler(engine, steps);
     this.next = next;
     this.outcome = outcome;
-    tls.setHandshakeTimeout(SECONDS_MAX, TimeUnit.SECONDS);
+    tls.setHandshakeTimeout(TOTAL_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
   @Override

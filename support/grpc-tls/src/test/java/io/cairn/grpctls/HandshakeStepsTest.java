@@ -2,6 +2,7 @@
 package io.cairn.grpctls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.memory.ClientMemory;
@@ -9,6 +10,7 @@ import io.cairn.spi.memory.MemoryAccount;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +39,48 @@ final class HandshakeStepsTest {
     ended.get();
     connection.runPendingTasks();
     assertThat(connection.config().isAutoRead()).isTrue();
+  }
+
+  @Test
+  void timeoutCountsOnlyTheTimeOfTheRemoteSide() throws Exception {
+    var steps = new HandshakeSteps(threads, MemoryAccount.UNLIMITED.newCharge());
+    var connection = new EmbeddedChannel();
+    connection.freezeTime();
+    connection.pipeline().addLast(steps);
+    pass(connection, 6);
+
+    var slow = new CompletableFuture<Void>();
+    steps.execute(slow::join);
+    var ended = new CompletableFuture<Void>();
+    threads.execute(new EmbeddedChannel(), () -> ended.complete(null));
+    pass(connection, 30);
+    slow.complete(null);
+    ended.get();
+    connection.runPendingTasks();
+    pass(connection, 3);
+
+    assertThatThrownBy(() -> pass(connection, 1)).hasMessage("handshake timed out after 10 s");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void finishedHandshakeLeavesNoTimer(boolean hasSucceeded) {
+    var steps = new HandshakeSteps(threads, MemoryAccount.UNLIMITED.newCharge());
+    var connection = new EmbeddedChannel(steps);
+
+    if (hasSucceeded) {
+      steps.succeeded();
+    } else {
+      connection.pipeline().remove(steps); // Netty does this when a connection is closed.
+    }
+
+    assertThat(connection.runScheduledPendingTasks()).isEqualTo(-1);
+  }
+
+  private static void pass(EmbeddedChannel connection, int seconds) {
+    connection.advanceTimeBy(seconds, TimeUnit.SECONDS);
+    connection.runPendingTasks();
+    connection.checkException();
   }
 
   @Test
