@@ -28,6 +28,7 @@ final class DistributionProject {
                   Map.entry("raft", CONSENSUS + "raft"),
                   Map.entry("rbac", "cairn-auth-rbac"),
                   Map.entry("rocksdb", BACKEND + "rocksdb"),
+                  Map.entry("s3", "cairn-archive-s3"),
                   Map.entry("sqlite", BACKEND + "sqlite"),
                   Map.entry("tls", "cairn-tls"))));
 
