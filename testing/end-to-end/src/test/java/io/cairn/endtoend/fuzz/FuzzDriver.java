@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.fuzz;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.sun.management.ThreadMXBean;
+import java.io.File;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.management.ManagementFactory;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -22,6 +25,12 @@ import java.util.List;
 public final class FuzzDriver {
   static final String TARGET_PROPERTY = "cairn.fuzz.target";
 
+  /**
+   * The class path of the target. Jazzer scans the JVM's own class path several times, which takes
+   * far longer than a default run if it holds all libraries.
+   */
+  static final String CLASS_PATH_PROPERTY = "cairn.fuzz.class-path";
+
   /** The directory of inputs, within the working directory. */
   static final String CORPUS = "corpus";
 
@@ -30,12 +39,14 @@ public final class FuzzDriver {
 
   private static final ThreadMXBean THREADS =
       ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+  private static final ClassLoader CLASSES = targetClasses();
   private static final MethodHandle CHECK = find("check", void.class, byte[].class);
 
   private FuzzDriver() {}
 
   /** Writes the target's seeds into the corpus, before Jazzer reads it. */
   public static void fuzzerInitialize() throws Throwable {
+    Thread.currentThread().setContextClassLoader(CLASSES);
     List<?> seeds = (List<?>) find("seeds", List.class).invoke();
     for (int i = 0; i < seeds.size(); i++) {
       Files.write(Path.of(CORPUS, "seed-" + i), (byte[]) seeds.get(i));
@@ -45,8 +56,12 @@ public final class FuzzDriver {
   /** Checks one input. */
   public static void fuzzerTestOneInput(byte[] input) throws Throwable {
     // Loading and instrumenting a class allocates too, but not in a second run.
-    if (allocatedBy(input) > ALLOCATED_BYTES_MAX) {
-      assertThat(allocatedBy(input)).as("allocated bytes").isLessThanOrEqualTo(ALLOCATED_BYTES_MAX);
+        if (allocatedBy(input) > ALLOCATED_BYTES_MAX) {
+      long bytes = allocatedBy(input);
+      if (bytes > ALLOCATED_BYTES_MAX) {
+        throw new AssertionError(
+            "expected at most %d allocated bytes, but found %d".formatted(ALLOCATED_BYTES_MAX, bytes));
+      }
     }
   }
 
@@ -56,9 +71,21 @@ public final class FuzzDriver {
     return THREADS.getCurrentThreadAllocatedBytes() - before;
   }
 
+  private static ClassLoader targetClasses() {
+    List<URL> entries = new ArrayList<>();
+    for (String entry : System.getProperty(CLASS_PATH_PROPERTY).split(File.pathSeparator, -1)) {
+      try {
+        entries.add(Path.of(entry).toUri().toURL());
+      } catch (MalformedURLException e) {
+        throw new IllegalArgumentException("'" + entry + "' is not a class path entry", e);
+      }
+    }
+    return new URLClassLoader(entries.toArray(URL[]::new));
+  }
+
   private static MethodHandle find(String name, Class<?> result, Class<?>... parameters) {
     try {
-      Class<?> target = Class.forName(System.getProperty(TARGET_PROPERTY));
+      Class<?> target = CLASSES.loadClass(System.getProperty(TARGET_PROPERTY));
       return MethodHandles.privateLookupIn(target, MethodHandles.lookup())
           .findStatic(target, name, MethodType.methodType(result, parameters));
     } catch (ReflectiveOperationException e) {

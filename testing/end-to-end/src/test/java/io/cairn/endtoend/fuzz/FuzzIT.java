@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Concurrent
 final class FuzzIT {
   private static final int SECONDS = Integer.getInteger("cairn.fuzz.seconds", 0);
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final Pattern PROGRESS =
       Pattern.compile("#(\\d+)\\s+(?:INITED|DONE)\\s+cov: (\\d+) ft: (\\d+)");
 
@@ -159,8 +161,9 @@ final class FuzzIT {
                 // An empty hosts file keeps generated host names away from DNS.
                 "-Djdk.net.hosts.file=hosts",
                 "-D" + FuzzDriver.TARGET_PROPERTY + "=io.cairn." + target.type(),
+                "-D" + FuzzDriver.CLASS_PATH_PROPERTY + "=" + CLASS_PATH + File.pathSeparator + tests,
                 "-cp",
-                System.getProperty("java.class.path") + File.pathSeparator + tests,
+                driverClassPath(),
                 Jazzer.class.getName(),
                 "--target_class=" + FuzzDriver.class.getName(),
                 "--instrumentation_includes=" + instrumented,
@@ -182,6 +185,15 @@ final class FuzzIT {
       command.add("-seed=1");
     }
     return command;
+  }
+
+  /** Returns Jazzer's jars and the directory of {@link FuzzDriver}. */
+  private static String driverClassPath() {
+    return Stream.concat(
+            Stream.of(CLASS_PATH.split(File.pathSeparator))
+                .filter(entry -> Path.of(entry).getFileName().toString().startsWith("jazzer")),
+            Stream.of(Path.of("target", "test-classes").toAbsolutePath().toString()))
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** Returns the log from Jazzer's report on, or its end if there is no report. */
