@@ -76,14 +76,20 @@ public final class EngineCopy {
 
   /** Copies everything from {@code source} into the empty {@code target}, and makes it durable. */
   public static Content copy(StorageEngine source, StorageEngine target, Progress progress) {
+    return copy(source, target, BATCH_BYTES, progress);
+  }
+
+  /** Copies in batches that end as soon as they hold {@code batchBytes}. */
+  static Content copy(
+      StorageEngine source, StorageEngine target, long batchBytes, Progress progress) {
     EngineCopy copy = new EngineCopy(progress);
     try (StorageView view = source.view()) {
       long barrier = 0;
       for (Table table : Tables.ALL) {
         try (Cursor from = view.scan(table, Bytes.EMPTY, Bytes.EMPTY)) {
-          for (List<Mutation> batch = copy.batch(table, from);
+          for (List<Mutation> batch = copy.batch(table, from, batchBytes);
               !batch.isEmpty();
-              batch = copy.batch(table, from)) {
+              batch = copy.batch(table, from, batchBytes)) {
             target.commit(batch);
             if (copy.bytes - barrier >= BARRIER_BYTES) {
               target.barrier();
@@ -98,9 +104,9 @@ public final class EngineCopy {
     }
   }
 
-  private List<Mutation> batch(Table table, Cursor from) {
+  private List<Mutation> batch(Table table, Cursor from, long batchBytes) {
     List<Mutation> batch = new ArrayList<>();
-    for (long filled = 0; batch.size() < BATCH_ROWS && filled < BATCH_BYTES && from.next(); ) {
+    for (long filled = 0; batch.size() < BATCH_ROWS && filled < batchBytes && from.next(); ) {
       Bytes key = from.key();
       Bytes value = from.value();
       if (table.equals(Tables.REVISIONS)) {

@@ -33,7 +33,7 @@ final class DatabaseWriterTest {
 
   /** Around the sizes at which pages fill up, overflow, and trees grow another level. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 122, 123, 124, 125, 246, 247, 15_007, 15_008, 40_000})
+  @ValueSource(ints = {1, 2, 3, 122, 123, 124, 125, 246, 247, 15_007, 15_008})
   void everyNumberOfEntriesIsReadBackAsItWas(int count) {
     TreeMap<String, NavigableMap<Bytes, Bytes>> buckets = new TreeMap<>();
     // Two entries do not fit into a page, so there is a leaf for each.

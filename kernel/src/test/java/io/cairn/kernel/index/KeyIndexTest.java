@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,6 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -307,7 +307,6 @@ final class KeyIndexTest {
 
   /** Clients that consume keys in order leave the deleted ones before the next. */
   @Test
-  @Timeout(10)
   void keyBehindManyDeletedOnesIsFoundQuickly() {
     int deleted = 200_000;
     try (KeyIndex index = new KeyIndex()) {
@@ -319,11 +318,28 @@ final class KeyIndexTest {
         writer.tombstone(Bytes.utf8("key" + (1_000_000 + i)), 2 + deleted + i, 0);
       }
 
-      for (int reading = 0; reading < 100_000; reading++) {
-        IndexCursor cursor = writer.scan(KeyRange.ALL, IndexReader.LATEST);
-        assertThat(cursor.next() && cursor.createRevision() == 1 + deleted).isTrue();
+      long skipping = Long.MAX_VALUE;
+      long visiting = Long.MAX_VALUE;
+      for (int round = 0; round < 20; round++) {
+        skipping = Math.min(skipping, nanosToFirstKey(writer, IndexReader.LATEST, 1 + deleted));
+        // A scan at a numbered revision visits every deleted key.
+        visiting = Math.min(visiting, nanosToFirstKey(writer, 1 + 2 * deleted, 1 + deleted));
       }
+
+      assertThat(skipping).isLessThan(visiting / 10);
     }
+  }
+
+  /**
+   * Measures the processor time of this thread, which other work on the machine does not add to.
+   */
+  private static long nanosToFirstKey(IndexWriter writer, long revision, long created) {
+    long began = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    IndexCursor cursor = writer.scan(KeyRange.ALL, revision);
+    boolean found = cursor.next();
+    long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - began;
+    assertThat(found && cursor.createRevision() == created).isTrue();
+    return nanos;
   }
 
   @Test

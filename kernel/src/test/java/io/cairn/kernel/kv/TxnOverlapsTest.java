@@ -9,10 +9,11 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.TxnRequest;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Nested transactions; random ones are compared with a model elsewhere. */
 final class TxnOverlapsTest {
@@ -44,7 +45,6 @@ final class TxnOverlapsTest {
 
   /** The check is made on a thread that serves many clients. */
   @Test
-  @Timeout(3)
   void deepNestingCostsLittle() {
     List<Operation> operations = new ArrayList<>();
     for (int i = 0; i < 50_000; i++) {
@@ -55,6 +55,11 @@ final class TxnOverlapsTest {
       operations = List.of(txn(operations));
     }
 
-    assertThat(TxnOverlaps.putsTwice(operations)).isFalse();
+    long began = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    boolean twice = TxnOverlaps.putsTwice(operations);
+    long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - began;
+
+    assertThat(twice).isFalse();
+    assertThat(Duration.ofNanos(nanos)).as("processor time").isLessThan(Duration.ofSeconds(3));
   }
 }

@@ -26,8 +26,10 @@ final class ExchangeCrashTest {
   private static final String NEW = "other";
   private static final int ROWS = 3;
 
+  private static final int BATCH_BYTES = 1_000;
+
   /** The value of the first row fills a batch, so that a copy takes more than one commit. */
-  private static final Bytes LARGE = Bytes.of(new byte[8 << 20]);
+  private static final Bytes LARGE = Bytes.of(new byte[BATCH_BYTES]);
 
   @TempDir Path data;
 
@@ -96,7 +98,7 @@ final class ExchangeCrashTest {
     }
     try (StorageEngine present = home.open(exchange.current());
         StorageEngine next = home.open(exchange.begin())) {
-      var _ = EngineCopy.copy(present, next, (rows, bytes) -> {});
+      var _ = EngineCopy.copy(present, next, BATCH_BYTES, (rows, bytes) -> {});
       var _ = EngineCopy.compare(present, next, (rows, bytes) -> {});
     }
     exchange.complete(NEW);
