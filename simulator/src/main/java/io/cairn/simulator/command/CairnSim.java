@@ -56,7 +56,7 @@ public final class CairnSim {
 
   private static final int SEARCH_STEPS = 5_000_000;
   private static final int MINIMIZER_RUNS = 400;
-  private static final int CORES_FIRST = 300;
+  private static final int CORE_SEEDS = 300;
   private static final int WATCH_MINUTES = 120;
   private static final int WATCHING_CLIENTS = 800;
   private static final long STATES_MAX = 500_000;
@@ -260,17 +260,17 @@ public final class CairnSim {
   }
 
   private int hunt(long from, long to) {
-    // Bare cores take a small part of a seed's run time, so it is cheap to try them first on some
-    // seeds.
-    for (long seed = from; seed <= Math.min(to, from + CORES_FIRST - 1); seed++) {
-      try {
-        RandomCluster.playSome(seed);
-      } catch (InvariantViolation violation) {
-        out.println("found " + seed + " cores: " + violation.getMessage());
-        return 1;
-      }
-    }
     for (long seed = from; seed <= to; seed++) {
+      // Bare cores take a small part of a seed's run time, so they are tried first.
+      if (seed - from < CORE_SEEDS) {
+        try {
+          RandomCluster.playSome(seed);
+        } catch (InvariantViolation violation) {
+          out.println("found " + seed + " cores: " + violation.getMessage());
+          return 1;
+        }
+      }
+
       Outcome outcome = parts.run(Swarm.plan(seed));
       if (!outcome.isGood()) {
         out.println("found " + seed + " " + outcome.violations().getFirst());

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SimulationTest {
   /** Few: the profile ci and the command {@code ci} run many. */
   static Stream<Long> seeds() {
-    return RunSeeds.with(10);
+    return RunSeeds.with(4);
   }
 
   static Stream<String> schedules() throws IOException, URISyntaxException {
@@ -148,6 +148,7 @@ final class SimulationTest {
         List.of(
             "--enable-native-access=ALL-UNNAMED",
             "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
             CairnSim.class.getName(),
