@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,11 +39,25 @@ final class JwtTokensTest {
 
   private static final String NESTED = "[".repeat(20_000) + "]".repeat(20_000);
 
+  // RSA keys take seconds to generate.
+  private static KeyPair sharedRsa;
+  private static KeyPair otherRsa;
+
   @TempDir Path folder;
 
   private final Surroundings surroundings = new Surroundings();
 
+  @BeforeAll
+  static void generateRsaKeys() throws GeneralSecurityException {
+    sharedRsa = newPair("RS256");
+    otherRsa = newPair("RS256");
+  }
+
   private static KeyPair pairFor(String method) throws GeneralSecurityException {
+    return method.matches("[RP]S.*") ? sharedRsa : newPair(method);
+  }
+
+  private static KeyPair newPair(String method) throws GeneralSecurityException {
     KeyPairGenerator generator =
         KeyPairGenerator.getInstance(
             method.startsWith("ES") ? "EC" : method.equals("EdDSA") ? "Ed25519" : "RSA");
@@ -70,7 +85,10 @@ final class JwtTokensTest {
       Path secret = Files.writeString(folder.resolve("secret"), "short");
       return SigningKey.read(method, Optional.empty(), Optional.of(secret));
     }
-    KeyPair pair = pairFor(method);
+    return key(method, pairFor(method), signs);
+  }
+
+  private SigningKey key(String method, KeyPair pair, boolean signs) throws IOException {
     Path open = pem(method + ".pub", "PUBLIC KEY", pair.getPublic().getEncoded());
     Path secret = pem(method + ".key", "PRIVATE KEY", pair.getPrivate().getEncoded());
     return SigningKey.read(
@@ -186,7 +204,7 @@ final class JwtTokensTest {
 
     for (String token :
         List.of(
-            issue(key("RS256", true), surroundings, users),
+            issue(key("RS256", otherRsa, true), surroundings, users),
             issue(key("PS256", true), surroundings, users),
             issue(key("HS256", true), surroundings, users),
             unsigned,
@@ -234,7 +252,7 @@ final class JwtTokensTest {
   @Test
   void keysThatDoNotFitAreNamed() throws Exception {
     Path rsa = pem("rsa.key", "PRIVATE KEY", pairFor("RS256").getPrivate().getEncoded());
-    Path other = pem("other.pub", "PUBLIC KEY", pairFor("RS256").getPublic().getEncoded());
+    Path other = pem("other.pub", "PUBLIC KEY", otherRsa.getPublic().getEncoded());
 
     assertThatThrownBy(() -> SigningKey.read("ES256", Optional.empty(), Optional.of(rsa)))
         .hasMessage("ES256 needs a key of type EC, not RSA");
