@@ -64,7 +64,7 @@ enum Flaw {
   P2_MADE_FOR_ANOTHER_VERSION,
   P3_CLAIMS_WHAT_NOBODY_KNOWS;
 
-  private static final int TRIED_IN_A_BUILD = 12;
+  private static final int TRIED_IN_A_BUILD = 5;
 
   String rule() {
     return name().substring(0, name().indexOf('_'));

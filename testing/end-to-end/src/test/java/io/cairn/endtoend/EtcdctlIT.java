@@ -3,6 +3,7 @@ package io.cairn.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -137,8 +138,11 @@ final class EtcdctlIT {
 
   @Test
   void backupIsReadByEtcdsOwnTools(@TempDir Path folder) throws Exception {
-    for (int i = 0; i < 500; i++) {
-      etcdctl.ok("put", "b/" + i, "x".repeat(i * 20));
+    try (GrpcClient client = new GrpcClient(server.port())) {
+      for (int i = 0; i < 500; i++) {
+        ByteString value = ByteString.copyFromUtf8("x".repeat(i * 20));
+        var _ = client.kv().put(SeenState.put("b/" + i).toBuilder().setValue(value).build());
+      }
     }
     Path backup = folder.resolve("backup.db");
     Path restored = folder.resolve("restored");

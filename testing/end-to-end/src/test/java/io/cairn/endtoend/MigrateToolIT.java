@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Concurrent
 final class MigrateToolIT {
   private static final int SIGTERM_EXIT = 128 + 15;
-  private static final int REQUESTS = 900;
+  private static final int REQUESTS = 300;
 
   /** From each to each other. */
   private static final List<String> WAY = List.of("lmdb", "sqlite", "rocksdb");

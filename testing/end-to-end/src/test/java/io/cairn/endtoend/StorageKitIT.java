@@ -3,6 +3,7 @@ package io.cairn.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.Seeds;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,6 +36,8 @@ final class StorageKitIT {
     Path json = folder.resolve("report.json");
     List<String> command = kit();
     command.addAll(List.of("storage", "--backend", backend, "--json", json.toString()));
+    // The backends' modules try more seeds, and PowerCutIT more power cuts.
+    command.addAll(List.of("--seed", Long.toString(Seeds.baseOfThisRun()), "--power-cuts=10"));
     for (Path jar : jarsOf(backend)) {
       command.addAll(List.of("--jar", jar.toString()));
     }

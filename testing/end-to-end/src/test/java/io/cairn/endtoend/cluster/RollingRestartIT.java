@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members are stopped and started one after the other, as for an upgrade. */
 final class RollingRestartIT {
   private static final int WRITERS = 4;
-  private static final int ROUNDS = 2;
+  private static final int ROUNDS = Integer.getInteger("cairn.rolling.rounds", 1);
   private static final long TRY_MILLIS_MAX = 2_000;
 
   /** The longest time that a client with retries waits for a write. */

@@ -56,11 +56,12 @@ public final class FuzzDriver {
   /** Checks one input. */
   public static void fuzzerTestOneInput(byte[] input) throws Throwable {
     // Loading and instrumenting a class allocates too, but not in a second run.
-        if (allocatedBy(input) > ALLOCATED_BYTES_MAX) {
+    if (allocatedBy(input) > ALLOCATED_BYTES_MAX) {
       long bytes = allocatedBy(input);
       if (bytes > ALLOCATED_BYTES_MAX) {
         throw new AssertionError(
-            "expected at most %d allocated bytes, but found %d".formatted(ALLOCATED_BYTES_MAX, bytes));
+            "expected at most %d allocated bytes, but found %d"
+                .formatted(ALLOCATED_BYTES_MAX, bytes));
       }
     }
   }

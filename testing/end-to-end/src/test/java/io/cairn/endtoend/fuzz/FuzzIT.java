@@ -161,7 +161,12 @@ final class FuzzIT {
                 // An empty hosts file keeps generated host names away from DNS.
                 "-Djdk.net.hosts.file=hosts",
                 "-D" + FuzzDriver.TARGET_PROPERTY + "=io.cairn." + target.type(),
-                "-D" + FuzzDriver.CLASS_PATH_PROPERTY + "=" + CLASS_PATH + File.pathSeparator + tests,
+                "-D"
+                    + FuzzDriver.CLASS_PATH_PROPERTY
+                    + "="
+                    + CLASS_PATH
+                    + File.pathSeparator
+                    + tests,
                 "-cp",
                 driverClassPath(),
                 Jazzer.class.getName(),

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.fuzz;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -17,7 +15,7 @@ final class PlantedFuzzTarget {
   static void check(byte[] input) {
     ByteBuffer in = ByteBuffer.wrap(input);
     if (input.length > Long.BYTES && in.getLong() == 0x436169726e212121L) {
-      assertThat(ByteBuffer.allocate(Math.abs(in.get()) << 20).position()).isZero();
+      ByteBuffer.allocate(1 + (Math.abs(in.get()) << 20)).put(input[0]);
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.distribution.config.Configuration;
+import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ServerProcess;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The image runs on a base with two libraries and nothing else, read-only, as an ordinary user. */
+@Concurrent
 final class ContainerIT {
   private static final int SIGTERM_EXIT = 128 + 15;
 

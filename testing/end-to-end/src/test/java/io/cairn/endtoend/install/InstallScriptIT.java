@@ -3,6 +3,7 @@ package io.cairn.endtoend.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An ordinary user installs the unpacked archive, updates it, and removes it. */
+@Concurrent
 final class InstallScriptIT {
   /** Where that user finds the archive, and has a home. */
   private static final String RUN_AS_ORDINARY_USER =

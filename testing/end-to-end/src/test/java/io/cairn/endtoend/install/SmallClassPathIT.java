@@ -3,6 +3,7 @@ package io.cairn.endtoend.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
 import java.io.File;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the page about embedding leaves out is not needed by the backend that it recommends. */
+@Concurrent
 final class SmallClassPathIT {
   private static final Pattern EXCLUDED =
       Pattern.compile("(?s)<exclusion>.*?<artifactId>(.*?)</artifactId>");

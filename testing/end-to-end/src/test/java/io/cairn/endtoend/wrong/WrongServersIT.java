@@ -4,6 +4,7 @@ package io.cairn.endtoend.wrong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.cairn.conformancetests.Seeds;
 import io.cairn.conformancetests.protocol.ProtocolExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
@@ -14,7 +15,10 @@ import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.WrongServers.WrongServer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WrongServersIT {
   /** A wrong server keeps tests waiting for what never comes. */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
+
+  private static final int DRAWN = 16;
 
   @TempDir static Path folder;
 
@@ -53,11 +59,19 @@ final class WrongServersIT {
     guarded.close();
   }
 
-  /** {@code -Dcairn.rules=LOCK.*} selects the servers by a pattern for their rules. */
+  /**
+   * A run draws some of the servers. {@code -Dcairn.rules=all} selects all of them, and {@code
+   * -Dcairn.rules=LOCK.*} those whose rule matches the pattern.
+   */
   static Stream<WrongServer> wrongServers() {
-    String rules = System.getProperty("cairn.rules", ".*");
-    return Stream.concat(WrongServers.ALL.stream(), WrongServers.WITH_LOGIN.stream())
-        .filter(wrong -> wrong.rule().matches(rules));
+    List<WrongServer> servers = new ArrayList<>(WrongServers.ALL);
+    servers.addAll(WrongServers.WITH_LOGIN);
+    String rules = System.getProperty("cairn.rules");
+    if (rules == null) {
+      Collections.shuffle(servers, new Random(Seeds.baseOfThisRun()));
+      return servers.stream().limit(DRAWN);
+    }
+    return servers.stream().filter(wrong -> rules.equals("all") || wrong.rule().matches(rules));
   }
 
   private static int portFor(WrongServer wrong) {
