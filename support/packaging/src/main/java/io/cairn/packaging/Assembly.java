@@ -61,6 +61,9 @@ final class Assembly {
       if (recipe.format() != Format.NONE) {
         progress.accept("Recording the start-up cache");
         warnings = StartupCache.record(home, recipe.trainingArguments(), programs);
+        writeChecksums();
+      }
+      if (recipe.hasArchive()) {
         progress.accept("Writing " + archive());
         writeArchive();
       }
@@ -91,7 +94,7 @@ final class Assembly {
 
   private boolean isComplete() {
     return CONTENTS.stream().allMatch(name -> Files.exists(home.resolve(name)))
-        && (recipe.format() == Format.NONE || Files.exists(archive()));
+        && (!recipe.hasArchive() || Files.exists(archive()));
   }
 
   private void writeFiles(RuntimeImage runtime) throws IOException {
@@ -119,6 +122,16 @@ final class Assembly {
     }
   }
 
+  private void writeChecksums() throws IOException {
+    StringBuilder checksums = new StringBuilder();
+    for (String name : CONTENTS) {
+      for (Path file : FileTrees.list(home.resolve(name))) {
+        checksums.append(checksum(file, home.relativize(file)));
+      }
+    }
+    Files.writeString(home.resolve(CHECKSUMS), checksums);
+  }
+
   private void writeArchive() throws IOException, InterruptedException {
     Path archive = archive();
     List<String> tar =
@@ -133,14 +146,7 @@ final class Assembly {
                 "--group=0",
                 "--sort=name",
                 HOME + "/" + CHECKSUMS));
-    StringBuilder checksums = new StringBuilder();
-    for (String name : CONTENTS) {
-      tar.add(HOME + "/" + name);
-      for (Path file : FileTrees.list(home.resolve(name))) {
-        checksums.append(checksum(file, home.relativize(file)));
-      }
-    }
-    Files.writeString(home.resolve(CHECKSUMS), checksums);
+    CONTENTS.forEach(name -> tar.add(HOME + "/" + name));
     programs.run("tar", new ProcessBuilder(tar).directory(target.toFile()));
     Files.writeString(
         target.resolve(archive.getFileName() + ".sha256"),

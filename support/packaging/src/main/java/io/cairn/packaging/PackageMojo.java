@@ -47,8 +47,8 @@ public final class PackageMojo extends AbstractMojo {
   private String name;
 
   /**
-   * The compression of the archive: {@code gz} or {@code xz}. With {@code none}, neither the
-   * archive nor the start-up cache is made.
+   * The compression of the archive: {@code gz} or {@code xz}. With {@code directory}, no archive is
+   * made. With {@code none}, the start-up cache is left out as well.
    */
   @Parameter(property = "cairn.archive", defaultValue = "gz")
   private String archive;
@@ -104,10 +104,11 @@ public final class PackageMojo extends AbstractMojo {
     return switch (archive) {
       case "gz" -> Format.GZ;
       case "xz" -> Format.XZ;
+      case "directory" -> Format.DIRECTORY;
       case "none" -> Format.NONE;
       default ->
           throw new IllegalArgumentException(
-              "no archive format '" + archive + "'; there are [gz, xz, none]");
+              "no archive format '" + archive + "'; there are [gz, xz, directory, none]");
     };
   }
 

@@ -28,8 +28,15 @@ record Recipe(
   enum Format {
     GZ,
     XZ,
+    /** The directory is complete and can be installed, but no archive is made. */
+    DIRECTORY,
     /** No archive is made, and no start-up cache either. */
     NONE
+  }
+
+  /** Whether the directory is also packed into a file. */
+  boolean hasArchive() {
+    return format == Format.GZ || format == Format.XZ;
   }
 
   Library project() {

@@ -107,6 +107,14 @@ final class AssemblyTest {
   }
 
   @Test
+  void directoryHasTheCacheAndItsChecksumWithoutAnArchive() throws Exception {
+    assertThat(assemble(Format.DIRECTORY)).containsExactly("jlink", TRAINING);
+
+    assertThat(home("SHA256SUMS")).content().contains("lib/cairn.aot");
+    assertThat(assemble(Format.DIRECTORY)).isEmpty();
+  }
+
+  @Test
   void nothingIsRedoneForJarsWithTheSameContent() throws Exception {
     assemble(Format.GZ);
     FileTime copied = Files.getLastModifiedTime(home("lib/store-1.jar"));
