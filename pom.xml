@@ -71,7 +71,10 @@
     <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
     <!-- Unit tests are short. They use up to half as much CPU without the optimizing compiler. -->
     <short.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</short.jvm.options>
+    <unit.test.jvms>1</unit.test.jvms>
     <compiler.lint>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</compiler.lint>
+    <!-- Loading Dagger costs a second per compilation. A module whose tests declare a component sets "full". -->
+    <test.annotation.processing>none</test.annotation.processing>
     <!-- -DskipTests skips everything; -DskipUnitTests leaves the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -533,6 +536,14 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <proc>${test.annotation.processing}</proc>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -594,6 +605,7 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <argLine>${argLine} ${short.jvm.options}</argLine>
+            <forkCount>${unit.test.jvms}</forkCount>
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
             <properties>

@@ -18,6 +18,8 @@
 
   <properties>
     <java.module.name>io.cairn.conformancetests</java.module.name>
+    <!-- Other modules wait for these tests, so they use two JVMs. -->
+    <unit.test.jvms>2</unit.test.jvms>
   </properties>
 
   <dependencies>

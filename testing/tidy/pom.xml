@@ -19,6 +19,8 @@
 
   <properties>
     <java.module.name>io.cairn.tidy</java.module.name>
+    <!-- No other module is built at the same time as these tests, so they use two JVMs. -->
+    <unit.test.jvms>2</unit.test.jvms>
     <!-- Tests only: there is nothing to hand out. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>

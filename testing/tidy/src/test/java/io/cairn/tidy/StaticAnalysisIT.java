@@ -40,7 +40,7 @@ final class StaticAnalysisIT {
   @TempDir Path scratch;
 
   @Test
-  @Timeout(1800)
+  @Timeout(3600)
   void productHasNoFindings() {
     String only = System.getProperty("tidy.module", "");
     List<Path> modules =

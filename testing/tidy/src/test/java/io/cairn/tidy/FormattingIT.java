@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Java looks as google-java-format writes it. With {@code -Dtidy.fix=true} it is rewritten instead.
  */
-final class FormattingTest {
+final class FormattingIT {
   @TempDir Path folder;
 
   @Test
