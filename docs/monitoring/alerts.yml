@@ -115,6 +115,15 @@ groups:
           summary: "the archive of {{ $labels.instance }} lacks the last {{ $value | humanizeDuration }}"
           action: Look for 'cannot update the archive' in the leader's log. Otherwise a base is being uploaded, or the store is slow.
 
+      - alert: CairnArchiveHasNoWriter
+        expr: max without (instance, pod) (cairn_archive_active) == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "no member of {{ $labels.job }} writes the archive"
+          action: Check that the cluster has a leader, and that every member has the option --archive-url.
+
       - alert: CairnArchiveHasGap
         expr: increase(cairn_archive_gaps_total[1h]) > 0
         labels:

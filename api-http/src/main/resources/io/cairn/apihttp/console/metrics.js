@@ -10,6 +10,10 @@ const GAUGES = {
   needsMajority: 'cairn_consensus_needs_majority',
   watchers: 'etcd_debugging_mvcc_watcher_total',
   compactRevision: 'etcd_debugging_mvcc_compact_revision',
+  archives: 'cairn_archive_active',
+  archiveLag: 'cairn_archive_lag_seconds',
+  archiveRevision: 'cairn_archive_revision',
+  archiveVerified: 'cairn_archive_verified_timestamp_seconds',
 };
 const REQUESTS = 'etcd_server_request_duration_seconds';
 const SYNCS = 'etcd_disk_wal_fsync_duration_seconds';

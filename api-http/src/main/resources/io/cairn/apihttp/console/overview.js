@@ -4,7 +4,7 @@ import {call} from './api.js';
 import {chart} from './chart.js';
 import {CERTIFICATE_DAYS_MIN, certificateDays, diagnose, lag, QUOTA_WARNING, quotaUsed, toneOf} from './diagnosis.js';
 import {ask} from './dialog.js';
-import {counted, hexId, latency, number, percent, rounded, size} from './format.js';
+import {counted, duration, hexId, latency, number, percent, rounded, size} from './format.js';
 import {count, percentile99} from './metrics.js';
 import {history, latest, refresh} from './monitor.js';
 import {badge, bar, button, copy, el, facts, notice, quiet, table, update} from './page.js';
@@ -172,6 +172,18 @@ function requests(histogram) {
   return withDetail(rounded(count(histogram)), count(histogram) > 0 && bound < Infinity ? `p99 ≤ ${latency(bound)}` : '');
 }
 
+/** Only the leader writes the archive, and knows its state. */
+function archive(members) {
+  const writer = members.find(({metrics}) => metrics?.archives === 1)?.metrics;
+  if (!writer) {
+    return members.find(({leader}) => leader)?.metrics ? 'none; --archive-url turns on continuous backup' : 'unknown without the leader';
+  }
+  const {archiveRevision, archiveLag, archiveVerified} = writer;
+  const behind = archiveLag < 1 ? 'under a second' : duration(Math.floor(archiveLag));
+  const verified = archiveVerified > 0 ? `verified ${duration(Math.floor(Date.now() / 1000 - archiveVerified))} ago` : 'never verified';
+  return archiveRevision > 0 ? `restores up to revision ${number(archiveRevision)}, ${behind} behind; ${verified}` : 'not restorable yet';
+}
+
 function aboutView({own, members}) {
   const {name, about, metrics} = members.find(({self}) => self) ?? {};
   const checks = Object.entries(about?.checks ?? {}).map(([check, problems]) =>
@@ -184,6 +196,7 @@ function aboutView({own, members}) {
       ['Cluster ID', el('code', {}, hexId(own.header.cluster_id))],
       ['Term', own.raftTerm],
       ['History', compacted > 0 ? `from revision ${number(compacted)}` : 'never compacted'],
+      ['Archive', archive(members)],
       ...(about ? [['Cairn', about.version], ['Java', about.java]] : []),
       ...(checks.length ? [['Health checks', el('div', {class: 'line'}, checks)]] : []),
     ]))),

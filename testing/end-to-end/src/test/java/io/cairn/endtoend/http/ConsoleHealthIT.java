@@ -18,6 +18,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.tls.CertificateAuthority;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -136,6 +137,23 @@ final class ConsoleHealthIT {
       browser.click("button", "Clear");
       browser.awaitText(HEALTHY);
       assertThat(server.put("/kv/after", "x").statusCode()).isEqualTo(204);
+    }
+  }
+
+  @Test
+  void archiveIsShownAndItsFailureIsNamed(@TempDir Path directory) throws Exception {
+    Path archive = Files.createDirectory(directory.resolve("archive"));
+    try (HttpServer server =
+        HttpServer.start(directory.resolve("data"), "--archive-url=" + archive)) {
+      var _ = server.put("/kv/archived", "x");
+      browser.open(server.console(""));
+      browser.awaitText("restores up to revision 2, under a second behind; never verified");
+
+      Files.move(archive, directory.resolve("unmounted"));
+      var _ = server.put("/kv/not-archived", "x");
+
+      assertNamed("The leader cannot update the archive.", "in its log");
+      assertThat(browser.text()).contains("restores up to revision 2");
     }
   }
 

@@ -4,6 +4,7 @@ package io.cairn.endtoend.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.manual.ManualPage.Block;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ final class OperatingGuideIT {
 
   @Test
   void commandsWorkInTheirOrder() throws Exception {
+    Files.createDirectory(folder.resolve("archive"));
     Machines machines = new Machines();
     boolean isMajorityLost = false;
     for (Block block : ManualPage.read("operate.md").blocks()) {
@@ -28,10 +30,13 @@ final class OperatingGuideIT {
       machines.addBlock(block.commands());
     }
 
-    List<String> printed = new Sandbox(folder).run(Machines.PRELUDE, machines.script());
+    List<String> printed =
+        new Sandbox(folder)
+            .place("s3://backups/cluster-a", "archive")
+            .run(Machines.PRELUDE, machines.script());
 
     assertThat(isMajorityLost).isTrue();
-    // Put before the backup, read from it, and still there at the end.
-    assertThat(printed.stream().filter("hello"::equals)).hasSize(2);
+    // It is read from the backup, the archive and its restore, and is still there at the end.
+    assertThat(printed.stream().filter("hello"::equals)).hasSize(4);
   }
 }

@@ -108,3 +108,77 @@ tests:
             exp_annotations:
               summary: 'm1 fails 10% of Put'
               action: "The member's log names the reason."
+
+  - interval: 1m
+    input_series:
+      - series: 'cairn_archive_lag_seconds{instance="m1",job="cairn"}'
+        values: '0.5x9 60+60x20'
+      - series: 'cairn_archive_gaps_total{instance="m1",job="cairn"}'
+        values: '0x9 1x90'
+      - series: 'cairn_archive_active{instance="m1",job="cairn"}'
+        values: '1x30 0x20'
+      - series: 'cairn_archive_active{instance="m2",job="cairn"}'
+        values: '0x50'
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: CairnArchiveLags
+      - eval_time: 19m
+        alertname: CairnArchiveLags
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              job: cairn
+              severity: critical
+            exp_annotations:
+              summary: the archive of m1 lacks the last 10m 0s
+              action: Look for 'cannot update the archive' in the leader's log. Otherwise a base is being uploaded, or the store is slow.
+      - eval_time: 9m
+        alertname: CairnArchiveHasGap
+      - eval_time: 11m
+        alertname: CairnArchiveHasGap
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              job: cairn
+              severity: warning
+            exp_annotations:
+              summary: m1 could not archive some revisions
+              action: Run 'cairnutl archive list' to see the gap, and check that later revisions are restorable.
+      - eval_time: 80m
+        alertname: CairnArchiveHasGap
+      - eval_time: 33m
+        alertname: CairnArchiveHasNoWriter
+      - eval_time: 40m
+        alertname: CairnArchiveHasNoWriter
+        exp_alerts:
+          - exp_labels:
+              job: cairn
+              severity: critical
+            exp_annotations:
+              summary: no member of cairn writes the archive
+              action: Check that the cluster has a leader, and that every member has the option --archive-url.
+
+  # The clock of a test starts at 0. The verification becomes two days old after 30 minutes.
+  - interval: 1m
+    input_series:
+      - series: 'cairn_archive_verified_timestamp_seconds{instance="m1",job="cairn"}'
+        values: '-171000x120'
+      - series: 'cairn_archive_verified_timestamp_seconds{instance="m2",job="cairn"}'
+        values: '-171000x120'
+      - series: 'cairn_archive_active{instance="m1",job="cairn"}'
+        values: '1x120'
+      - series: 'cairn_archive_active{instance="m2",job="cairn"}'
+        values: '0x120'
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: CairnArchiveNotVerified
+      - eval_time: 100m
+        alertname: CairnArchiveNotVerified
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              job: cairn
+              severity: warning
+            exp_annotations:
+              summary: the archive of m1 has not been verified for two days
+              action: Run 'cairnutl archive verify' daily, with credentials that may write its result.
