@@ -15,7 +15,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the membership of a cluster with a shared log. A member adds itself and replaces a silent
- * member that has its peer URL. The leader removes members that have been silent for a long time.
+ * member that has its peer URL. The leader removes voters that have been silent for a long time.
+ *
+ * <p>A member that replaces a learner is a learner. So the operator adds a learner as with Raft,
+ * and it stays one when it loses its data. A silent learner is not removed, because it would return
+ * as a voter.
  */
 @OnLane("background")
 final class SelfRegistration {
@@ -71,6 +75,8 @@ final class SelfRegistration {
     Member rival = findRival(now).orElse(null);
     if (rival != null && silentNanos(rival) < REPLACEMENT_ELECTIONS * electionNanos) {
       awaitSilence(rival);
+    } else if (present == null && rival != null && rival.learner() && sharesUrl(rival)) {
+      change(MemberChange.add(self, List.of(), true, now.learners().size() + 1));
     } else if (present == null) {
       // The last voter cannot be removed, so this member joins before it takes the URL over.
       change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
@@ -92,10 +98,14 @@ final class SelfRegistration {
     List<Member> others = now.members().stream().filter(member -> member.id() != self).toList();
     boolean isFull = others.size() >= ClusterFacade.MEMBERS_MAX;
     return others.stream()
-        .filter(member -> !Collections.disjoint(member.peerUrls(), peerUrls))
+        .filter(this::sharesUrl)
         .findFirst()
         .or(() ->
             others.stream().filter(_ -> isFull).max(Comparator.comparingLong(this::silentNanos)));
+  }
+
+  private boolean sharesUrl(Member member) {
+    return !Collections.disjoint(member.peerUrls(), peerUrls);
   }
 
   private void awaitSilence(Member rival) {
@@ -121,7 +131,7 @@ final class SelfRegistration {
 
   private void evict() {
     Optional<Member> silent =
-        members.membership().members().stream()
+        members.membership().voters().stream()
             .filter(member -> member.id() != self && silentNanos(member) > EVICTION_NANOS)
             .findFirst();
     if (silent.isPresent() && context.memberStatus().leadership().self()) {

@@ -2,6 +2,7 @@
 package io.cairn.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 final class SelfRegistrationTest {
   private static final List<String> PEER = List.of("http://127.0.0.1:2380");
   private static final long OTHER = 9;
+  private static final long VOTER = 8;
 
   private final KernelWorld world = new KernelWorld();
 
@@ -54,14 +56,44 @@ final class SelfRegistrationTest {
     assertThat(members()).extracting(Member::id).containsExactly(KernelWorld.MEMBER);
   }
 
+  @Test
+  void memberThatReplacesALearnerIsALearner() {
+    add(MemberChange.ofInitialMember(VOTER, "voter", List.of("http://127.0.0.3:2380")));
+    registerAfter(MemberChange.add(OTHER, PEER, true, 1));
+
+    world.consensus().silence(OTHER, Duration.ofSeconds(4));
+    world.time.passMillis(1_000);
+
+    assertThat(members())
+        .extracting(Member::id, Member::learner)
+        .containsExactly(tuple(KernelWorld.MEMBER, true), tuple(VOTER, false));
+    assertThat(members().getFirst().peerUrls()).isEqualTo(PEER);
+  }
+
+  @Test
+  void silentLearnerIsNotRemoved() {
+    registerAfter(MemberChange.add(OTHER, List.of("http://127.0.0.2:2380"), true, 1));
+
+    world.consensus().silence(OTHER, Duration.ofMinutes(11));
+    world.time.passMillis(5_000);
+
+    assertThat(members())
+        .extracting(Member::id, Member::learner)
+        .containsExactly(tuple(KernelWorld.MEMBER, false), tuple(OTHER, true));
+  }
+
   private void registerAfter(List<String> otherUrls) {
-    world
-        .consensus()
-        .proposeChange(
-            MemberChange.ofInitialMember(OTHER, "other", otherUrls).encode(),
-            new PendingResult<>(Bytes.EMPTY));
+    registerAfter(MemberChange.ofInitialMember(OTHER, "other", otherUrls));
+  }
+
+  private void registerAfter(MemberChange other) {
+    add(other);
     world.registerWith(PEER);
     world.crash(0);
+  }
+
+  private void add(MemberChange member) {
+    world.consensus().proposeChange(member.encode(), new PendingResult<>(Bytes.EMPTY));
   }
 
   private List<Member> members() {

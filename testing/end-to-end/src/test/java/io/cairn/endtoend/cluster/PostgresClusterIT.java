@@ -185,7 +185,7 @@ final class PostgresClusterIT {
     Eventually.holds("further writes", Cluster.PATIENCE, () -> ledger.revisionSeen() >= wanted);
   }
 
-  private static String[] flags(PostgresServer server, String... addresses) throws IOException {
+  static String[] flags(PostgresServer server, String... addresses) throws IOException {
     return new String[] {
       "--consensus=postgres",
       "--postgres-url=" + PostgresServer.url(addresses),

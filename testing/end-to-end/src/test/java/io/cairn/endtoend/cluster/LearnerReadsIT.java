@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeResponse;
+import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
+import io.cairn.endtoend.WatchCall;
+import io.cairn.endtoend.postgres.PostgresServer;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A learner with {@code --learner-serves-reads} is added, read from and promoted alike on both
+ * engines.
+ */
+final class LearnerReadsIT {
+  private static final ByteString KEY = ByteString.copyFromUtf8("key");
+
+  @TempDir Path directory;
+
+  @Test
+  void withRaft() throws Exception {
+    readAndPromote("learner-raft");
+  }
+
+  @Test
+  void withPostgres() throws Exception {
+    try (PostgresServer database = PostgresServer.start()) {
+      readAndPromote("learner-postgres", PostgresClusterIT.flags(database, database.address()));
+    }
+  }
+
+  private void readAndPromote(String label, String... flags) throws Exception {
+    try (Cluster cluster = Cluster.start(label, 1, directory, flags)) {
+      ClusterMember voter = cluster.members().getFirst();
+      ClusterMember learner = cluster.add(true);
+      learner.flags("--learner-serves-reads");
+      learner.start();
+      assertThat(learner.status().getIsLearner()).isTrue();
+
+      try (WatchCall watch =
+          new WatchCall(learner.client(), WatchCreateRequest.newBuilder().setKey(KEY).build())) {
+        assertThat(watch.next(Cluster.PATIENCE).orElseThrow().getCreated()).isTrue();
+        for (int i = 0; i < 100; i++) {
+          long revision = put(voter);
+          RangeResponse read =
+              learner.client().kv().range(RangeRequest.newBuilder().setKey(KEY).build());
+          assertThat(read.getKvs(0).getModRevision()).isEqualTo(revision);
+          assertThat(watch.next(Cluster.PATIENCE).orElseThrow().getEventsList())
+              .singleElement()
+              .matches(event -> event.getKv().getModRevision() == revision);
+        }
+      }
+      assertThatThrownBy(() -> put(learner)).hasMessageContaining("not supported for learner");
+
+      cluster.promote(learner);
+      assertThat(put(learner)).isEqualTo(102);
+    }
+  }
+
+  private static long put(ClusterMember through) {
+    return through
+        .client()
+        .kv()
+        .put(PutRequest.newBuilder().setKey(KEY).build())
+        .getHeader()
+        .getRevision();
+  }
+}
