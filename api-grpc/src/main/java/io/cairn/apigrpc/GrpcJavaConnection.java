@@ -134,7 +134,8 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
       throws Http2Exception {
     Http2Stream stream = http2.connection().stream(id);
     if (stream.getProperty(stateKey) != null) {
-      throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "a request with trailers");
+      throw Http2Exception.connectionError(
+          Http2Error.PROTOCOL_ERROR, "requests must not have trailers");
     }
     opening = new StreamState(stream, length(headers.path()) + length(headers.authority()));
     stream.setProperty(stateKey, opening);

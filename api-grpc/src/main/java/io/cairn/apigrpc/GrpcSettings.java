@@ -52,15 +52,15 @@ public record GrpcSettings(
     }
     if (responseBytesMax < 1) {
       throw new IllegalArgumentException(
-          "expected at least one byte for responses, not '" + responseBytesMax + "'");
+          "the memory limit for responses must be positive, not '" + responseBytesMax + "'");
     }
     if (requestBytesMax < 1) {
       throw new IllegalArgumentException(
-          "expected at least one byte for requests, not '" + requestBytesMax + "'");
+          "the memory limit for requests must be positive, not '" + requestBytesMax + "'");
     }
     if (stalledMillis < 1) {
       throw new IllegalArgumentException(
-          "expected at least a millisecond for stalled clients, not '" + stalledMillis + "'");
+          "the timeout for stalled clients must be at least 1 ms, not '" + stalledMillis + "'");
     }
   }
 

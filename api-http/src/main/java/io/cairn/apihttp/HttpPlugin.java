@@ -47,7 +47,7 @@ public final class HttpPlugin implements ExtensionPlugin {
             "URLs to listen on for metrics and health checks only."),
         Option.of("enable-grpc-gateway", BOOL, "true", "Serve the JSON gateway at /v3/."),
         Option.of("enable-console", BOOL, "true", "Serve the console at /console."),
-        Option.of("cors", WORDS, "*", "Origins whose pages may read HTTP responses."),
+        Option.of("cors", WORDS, "*", "Origins that may make cross-origin (CORS) requests."),
         Option.of("host-whitelist", WORDS, "*", "Host names that HTTP requests may use."));
   }
 

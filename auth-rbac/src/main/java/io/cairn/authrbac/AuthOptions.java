@@ -113,7 +113,10 @@ final class AuthOptions {
     for (String word : words) {
       String[] pair = word.split("=", 2); // A file name may contain an equals sign.
       if (pair.length != 2 || given.put(pair[0], pair[1]) != null) {
-        throw refused("jwt takes name=value, each name once, not \"" + word + "\"");
+        throw refused(
+            "each jwt option must have the form name=value and appear once; found \""
+                + word
+                + "\"");
       }
       if (!JWT_OPTIONS.contains(pair[0])) {
         unknown.add(pair[0]);

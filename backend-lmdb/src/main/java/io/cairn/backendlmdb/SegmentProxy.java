@@ -51,7 +51,8 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
   @Override
   protected @Nullable Pointer in(MemorySegment key, Pointer struct) {
     InvariantViolation.check(
-        key.byteSize() > 0 && key.byteSize() <= KEY_BYTES_MAX, "LMDB supports the key's length");
+        key.byteSize() > 0 && key.byteSize() <= KEY_BYTES_MAX,
+        "the key length is within LMDB's limits");
     struct.putLong(STRUCT_FIELD_OFFSET_SIZE, key.byteSize());
     struct.putLong(STRUCT_FIELD_OFFSET_DATA, KEY.get().copyFrom(key).address());
     return null;

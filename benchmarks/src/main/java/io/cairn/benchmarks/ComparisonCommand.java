@@ -42,13 +42,13 @@ final class ComparisonCommand implements Callable<Integer> {
   @Option(
       names = "--cairn",
       paramLabel = "PROGRAM",
-      description = "Cairn's server (the one in this tree).")
+      description = "The Cairn executable; by default, the one in this source tree.")
   String cairnProgram = cairnProgram();
 
   @Option(
       names = "--etcd",
       paramLabel = "PROGRAM",
-      description = "etcd's server, a file or a name on the PATH (etcd).")
+      description = "The etcd executable, as a path or a name on the PATH (etcd).")
   String etcdProgram = "etcd";
 
   @Option(
@@ -74,7 +74,10 @@ final class ComparisonCommand implements Callable<Integer> {
       description = "Keep Cairn's log in this database; needs psql and pgbench.")
   @Nullable String postgresUrl;
 
-  @Option(names = "--members", paramLabel = "N", description = "Members of each server (1).")
+  @Option(
+      names = "--members",
+      paramLabel = "N",
+      description = "Number of members in each cluster (1).")
   int members = 1;
 
   @Option(
@@ -94,7 +97,10 @@ final class ComparisonCommand implements Callable<Integer> {
   @Option(names = "--repetitions", paramLabel = "N", description = "Rounds (3).")
   int repetitions = 3;
 
-  @Option(names = "--starts", paramLabel = "N", description = "Rounds of 'start' to 'stop' (10).")
+  @Option(
+      names = "--starts",
+      paramLabel = "N",
+      description = "Rounds for the rows from 'start' to 'stop' (10).")
   int starts = 10;
 
   @Option(names = "--seconds", paramLabel = "S", description = "The duration of each load (3).")
@@ -103,13 +109,16 @@ final class ComparisonCommand implements Callable<Integer> {
   @Option(names = "--warm-up", paramLabel = "S", description = "A server's warm-up time (4).")
   double warmSeconds = 4;
 
-  @Option(names = "--keys", paramLabel = "N", description = "Keys that the loads use (100000).")
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description = "Number of keys in each workload (100000).")
   int keys = 100_000;
 
   @Option(
       names = "--many-keys",
       paramLabel = "N",
-      description = "Keys of 'memory' to 'page' (1000000).")
+      description = "Number of keys for the rows from 'memory' to 'page' (1000000).")
   int manyKeys = 1_000_000;
 
   @Option(
@@ -165,7 +174,7 @@ final class ComparisonCommand implements Callable<Integer> {
     circumstances.put("Machine", Machine.here(folder).line());
     circumstances.put("Cairn", cairn.version());
     circumstances.put("etcd", etcd.version());
-    circumstances.put("Load of the machine before", Machine.load());
+    circumstances.put("Load average before the run", Machine.load());
     if (postgresUrl != null) {
       PostgresLog database = new PostgresLog(postgresUrl);
       cairn = database.under(cairn);
@@ -174,7 +183,7 @@ final class ComparisonCommand implements Callable<Integer> {
     List<Contender> cairns = backends.isEmpty() ? List.of(cairn) : onEach(cairn, backends);
     Comparison comparison = new Comparison(etcd, cairns, settings);
     comparison.run(rows, rounds, startRounds);
-    circumstances.put("Load of the machine after", Machine.load());
+    circumstances.put("Load average after the run", Machine.load());
     Report report = new Report(circumstances, remarks, comparison.results);
     System.out.print(
         backends.isEmpty()

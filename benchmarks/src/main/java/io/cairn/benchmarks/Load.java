@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 /** Puts load on any endpoint of etcd's API and prints the measurements. */
 @Command(
     name = "compare load",
-    description = "Puts load on an endpoint of etcd's API.",
+    description = "Generates load on an etcd API endpoint.",
     sortOptions = false,
     abbreviateSynopsis = true)
 public final class Load implements Callable<Integer> {
@@ -72,7 +72,7 @@ public final class Load implements Callable<Integer> {
   @Option(
       names = "--requests",
       paramLabel = "N",
-      description = "Send N requests instead, without warm-up.")
+      description = "Send exactly N requests, without warm-up, instead of running for a duration.")
   int requests;
 
   @Option(names = "--keys", paramLabel = "N", description = "Distinct keys (100000).")
@@ -96,10 +96,12 @@ public final class Load implements Callable<Integer> {
   @Option(
       names = "--watch-connections",
       paramLabel = "N",
-      description = "Connections for them (4).")
+      description = "Connections for the watchers (4).")
   int watchConnections = 4;
 
-  @Option(names = "--compacting", description = "Keep the server compacting.")
+  @Option(
+      names = "--compacting",
+      description = "Run compactions continuously during the measurement.")
   boolean compacting;
 
   @Option(

@@ -127,7 +127,8 @@ final class ServerProcess implements AutoCloseable {
     try (LoadGenerator generator = generator(List.of(leader.endpoint()), workload, pids())) {
       LoadResult result = checked(generator.runCount(count, COUNT_SECONDS_MAX));
       if (result.requests() < count) {
-        throw new IOException("answered only " + result.requests() + " of " + count + " requests");
+        throw new IOException(
+            "responded to only " + result.requests() + " of " + count + " requests");
       }
       return result;
     } catch (IOException e) {

@@ -78,7 +78,7 @@ final class ReclaimProbe {
       blockedMillis.add(Duration.ofNanos(reclaim.to() - reclaim.from()).toMillis());
       if (blockedMillis.size() == ROUNDS_TO_DECIDE) {
         throw new AssertionError(
-            "a commit or a read waited for the whole of each of these reclaims, in ms: "
+            "each reclaim blocked a commit or a read for its whole duration (ms): "
                 + blockedMillis);
       }
     }

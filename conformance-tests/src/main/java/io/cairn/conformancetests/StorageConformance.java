@@ -52,7 +52,9 @@ public abstract class StorageConformance extends StorageContentRules {
 
   @Nested
   @TestsRule(StorageRules.S4)
-  @DisplayName("S4 after a crash the engine opens at a prefix that contains the last barrier")
+  @DisplayName(
+      "S4 after a crash, the engine recovers a prefix of the commits that includes the last"
+          + " barrier")
   class Barriers {
     @Test
     void commitsBeforeBarrierSurviveReopen(TestReporter reporter) {
@@ -182,7 +184,7 @@ public abstract class StorageConformance extends StorageContentRules {
 
   @Nested
   @TestsRule(StorageRules.S8)
-  @DisplayName("S8 damage is reported as such and names the place")
+  @DisplayName("S8 corruption is reported as corruption, with its location")
   class Damage {
     @Test
     void filesOfNoiseAreDamaged(TestReporter reporter) throws IOException {
@@ -214,7 +216,7 @@ public abstract class StorageConformance extends StorageContentRules {
 
   @Nested
   @TestsRule(StorageRules.S9)
-  @DisplayName("S9 a directory is open in one engine at a time")
+  @DisplayName("S9 only one engine at a time can open a directory")
   class Exclusion {
     @Test
     void secondOpenIsRefusedWithoutEffect(TestReporter reporter) {
@@ -361,7 +363,7 @@ public abstract class StorageConformance extends StorageContentRules {
 
   @Nested
   @TestsRule(StorageRules.S11)
-  @DisplayName("S11 close waits for running work, may be repeated, and ends everything")
+  @DisplayName("S11 close waits for running work, is idempotent, and releases all resources")
   class Closing {
     @Test
     void closingTwiceIsHarmless() {
@@ -458,7 +460,7 @@ public abstract class StorageConformance extends StorageContentRules {
 
   @Nested
   @TestsRule(StorageRules.S12)
-  @DisplayName("S12 a new table is empty, a stored table missing in the options is an error")
+  @DisplayName("S12 a new table is empty; omitting a stored table from the options is an error")
   class Tables {
     private final Table added = new Table("added", KeyOrder.ANY);
 
@@ -488,7 +490,9 @@ public abstract class StorageConformance extends StorageContentRules {
         assertThatThrownBy(() -> open(directory(), List.of(ANY, ASCENDING)))
             .isInstanceOf(StorageException.Damaged.class)
             .hasMessageContaining(OTHER.name());
-        assertThatCode(() -> open()).as("it can be opened in full").doesNotThrowAnyException();
+        assertThatCode(() -> open())
+            .as("the store opens with all of its tables")
+            .doesNotThrowAnyException();
       } else {
         assertThatCode(() -> open(directory(), List.of(ANY, ASCENDING))).doesNotThrowAnyException();
       }
@@ -497,7 +501,7 @@ public abstract class StorageConformance extends StorageContentRules {
 
   @Nested
   @TestsRule(StorageRules.S13)
-  @DisplayName("S13 an engine without the capability durable starts empty at every open")
+  @DisplayName("S13 an engine without the capability 'durable' is empty whenever it is opened")
   class Durability {
     @Test
     void nothingIsLeftBehindUnlessDurabilityIsOffered(TestReporter reporter) {

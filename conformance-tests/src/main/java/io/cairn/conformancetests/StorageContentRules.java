@@ -531,7 +531,8 @@ abstract class StorageContentRules extends StorageSuite {
       List<String> found = new ArrayList<>();
       try (StorageView view = engine.view()) {
         view.get(ASCENDING, keys, (position, value) -> found.add(position + "=" + value.toUtf8()));
-        view.get(ASCENDING, List.of(), (position, value) -> found.add("nothing was asked"));
+        view.get(
+            ASCENDING, List.of(), (position, value) -> found.add("callback for an empty key list"));
       }
 
       assertThat(found).isEqualTo(expected);

@@ -39,7 +39,9 @@ public abstract class StorageCrashConformance extends StorageSuite {
 
   @Nested
   @TestsRule(StorageRules.S4)
-  @DisplayName("S4 after a crash the engine opens at a prefix that contains the last barrier")
+  @DisplayName(
+      "S4 after a crash, the engine recovers a prefix of the commits that includes the last"
+          + " barrier")
   class Kills {
     @ParameterizedTest(name = "-Dcairn.seed={0}")
     @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
@@ -69,7 +71,7 @@ public abstract class StorageCrashConformance extends StorageSuite {
 
   @Nested
   @TestsRule(StorageRules.S9)
-  @DisplayName("S9 a directory is open in one engine at a time, across processes")
+  @DisplayName("S9 only one engine at a time can open a directory, across processes")
   class Exclusion {
     /**
      * POSIX locks belong to a process. The process loses them when it closes any descriptor of the

@@ -77,7 +77,8 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     Remark.EXAMINED.publish(reporter, report.toString());
     if (!report.refusedZeros().isEmpty()) {
       Remark.CAVEAT.publish(
-          reporter, "the engine refuses to open if a power cut leaves an unsynced append as zeros");
+          reporter,
+          "the engine refuses to open if a power cut replaces an unsynced append with zeros");
     }
   }
 

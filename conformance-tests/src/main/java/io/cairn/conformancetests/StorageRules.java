@@ -38,10 +38,10 @@ final class StorageRules {
           List.of(
               Rule.must(
                       S1,
-                      "a table is an ordered map from keys of 1 to 255 bytes to values, ordered as"
-                          + " unsigned bytes, a prefix first")
+                      "a table is an ordered map from keys of 1 to 255 bytes to values, ordered"
+                          + " as unsigned bytes (a prefix sorts first)")
                   .withUntested(
-                      "values of more than 8 MiB: the bound, 1 GiB, is too much for a test")
+                      "values above 8 MiB, because the limit of 1 GiB is too large for a test")
                   .withMistake(
                       "keys are compared as signed bytes or as text; the order is that of"
                           + " Bytes.compareTo"),
@@ -57,9 +57,9 @@ final class StorageRules {
                           + " mutations were reordered"),
               Rule.must(
                       S4,
-                      "after a crash the engine opens at a prefix of the commits that contains"
-                          + " everything before the last barrier")
-                  .withUntested("disks that acknowledge a sync before they have written")
+                      "after a crash, the engine recovers a prefix of the commits that includes"
+                          + " every commit before the last barrier")
+                  .withUntested("disks that acknowledge a sync before the data is written")
                   .withMistake(
                       "the barrier returns before the file is synced, the directory is not synced"
                           + " after a file was created or renamed, or a crash can separate the"
@@ -69,7 +69,9 @@ final class StorageRules {
                       "the end of the range is included, or the cursor reads what was committed"
                           + " after its view"),
               Rule.must(S6, "a read returns what was written, or throws")
-                  .withUntested("damage to a part of a file: a backend's own tests know its files")
+                  .withUntested(
+                      "partial corruption of a file, which requires knowledge of the backend's"
+                          + " format")
                   .withMistake(
                       "the engine kept an array that the caller has since reused; copy "
                           + "keys and values"),
@@ -81,12 +83,15 @@ final class StorageRules {
                   .withMistake(
                       "the engine forgets the failure, or invalidates the views that were "
                           + "open"),
-              Rule.must(S8, "lack of space and damage are reported as such, and name the place")
-                  .withUntested("full disks, and damage to a part of a file")
+              Rule.must(
+                      S8,
+                      "a full disk and corruption are each reported with their own exception and"
+                          + " their location")
+                  .withUntested("full disks, and partial corruption of a file")
                   .withMistake(
                       "a library's exception is propagated; throw a StorageException that "
                           + "names the file"),
-              Rule.must(S9, "a directory is open in one engine at a time")
+              Rule.must(S9, "only one engine at a time can open a directory")
                   .withMistake(
                       "the lock excludes only other processes, or only one path to the "
                           + "directory; DirectoryLock handles all cases"),
@@ -98,27 +103,33 @@ final class StorageRules {
                   .withMistake(
                       "the space of deleted records is not reused, or reclaim holds the "
                           + "commit lock"),
-              Rule.must(S11, "close waits for running work, may be repeated, and ends everything")
+              Rule.must(
+                      S11,
+                      "close waits for running work, is idempotent, and releases all resources")
                   .withMistake(
                       "close does not wait for a running commit, fails when it is repeated, or"
                           + " frees what reclaim still uses"),
               Rule.must(
                       S12,
-                      "a new table is empty, a stored table that is missing in the options is an"
+                      "a new table is empty; omitting a stored table from the options is an"
                           + " error")
                   .withMistake("a stored table that the options do not name is ignored or emptied"),
-              Rule.must(S13, "an engine without the capability durable starts empty at every open")
+              Rule.must(
+                      S13,
+                      "an engine without the capability 'durable' is empty whenever it is opened")
                   .withMistake("a file or a static field outlives the engine"),
               Rule.must(P1, "a descriptor is constant and names the plugin's kind")
                   .withMistake(
                       "the descriptor depends on something that changes, or its kind is not"
                           + " STORAGE"),
-              Rule.must(P2, "a descriptor carries the version that the plugin's compiler saw")
+              Rule.must(
+                      P2,
+                      "a descriptor contains the SPI version that the plugin was compiled against")
                   .withMistake(
                       "the version is written as a number; use PluginDescriptor.SPI_VERSION"),
-              Rule.must(P3, "a descriptor lists capabilities that the contract knows")
+              Rule.must(P3, "a descriptor lists only capabilities that the contract defines")
                   .withMistake("a capability is misspelt; use the constants of StorageBackend"),
-              Rule.must(P4, "a name is lower-case letters, digits and hyphens")
+              Rule.must(P4, "a name consists of lower-case letters, digits and hyphens")
                   .withMistake("the name has capital letters, dots or underscores"),
               Rule.must(P5, "the backend is listed in META-INF/services of its jar")
                   .withMistake(
@@ -126,8 +137,8 @@ final class StorageRules {
                           + " names another class"),
               new Rule(ALL, Demand.MUST, "all rules together hold over random histories", "")
                   .withMistake(
-                      "any rule that fails alone also fails here; otherwise replay the "
-                          + "history with its seed")));
+                      "another rule has failed too; if none has, replay the history with its"
+                          + " seed")));
 
   private StorageRules() {}
 }

@@ -100,7 +100,7 @@ abstract class StorageSuite {
     } catch (IOException | UnsupportedOperationException e) {
       // If the cause is anything other than missing support for links, this call fails too.
       Files.createFile(link);
-      assumeThat(e).as("this file system has links").isNull();
+      assumeThat(e).as("this file system supports symbolic links").isNull();
     }
   }
 

@@ -37,14 +37,16 @@ public final class PostgresPlugin implements SharedLogPlugin {
         NAME,
         PluginDescriptor.Kind.CONSENSUS,
         PluginDescriptor.SPI_VERSION,
-        "PostgreSQL keeps the log, and any one member can serve");
+        "PostgreSQL stores the log; no majority of members is needed");
   }
 
   @Override
   public List<Option> options() {
     return List.of(
         Option.text(
-                URL, "The database of the log, as postgresql://user@host:port,host:port/database.")
+                URL,
+                "The database that stores the log, as"
+                    + " postgresql://user@host:port,host:port/database.")
             .asSecret(),
         Option.of(SCHEMA, Option.Type.TEXT, "cairn", "The schema of this store in the database."),
         Option.text(

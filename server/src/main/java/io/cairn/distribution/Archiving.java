@@ -72,7 +72,7 @@ final class Archiving {
     parts
         .log()
         .info(
-            "this member writes the archive while it leads",
+            "this member writes the archive while it is the leader",
             field("url", url.toString()),
             field("key-id", options.keys().toString()));
     started.add("archiver", () -> stop(archiver));

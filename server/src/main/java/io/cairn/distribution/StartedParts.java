@@ -60,7 +60,8 @@ final class StartedParts {
       try {
         part.stop().run();
       } catch (Exception e) {
-        log.error("a part could not be stopped", field("part", part.name()), field("error", e));
+        log.error(
+            "a component could not be stopped", field("part", part.name()), field("error", e));
       }
       took.add(part.name() + " " + (time.nanos() - begun) / NANOS_PER_MILLI + "ms");
     }

@@ -31,7 +31,7 @@ public final class PemTlsPlugin implements TlsPlugin {
         Option.text("key-password-file", "File with the password of an encrypted --key-file."),
         Option.flag("client-cert-auth", "Require client certificates."),
         Option.text("trusted-ca-file", "CAs that sign client certificates."),
-        Option.text("client-crl-file", "List of revoked client certificates."),
+        Option.text("client-crl-file", "Revocation list (CRL) for client certificates."),
         Option.text("client-cert-allowed-cn", "Common names allowed in client certificates."),
         Option.text("client-cert-allowed-hostname", "Host names allowed in client certificates."),
         Option.flag("auto-tls", "Encrypt client connections with a generated certificate."),
@@ -45,7 +45,7 @@ public final class PemTlsPlugin implements TlsPlugin {
         Option.text("peer-client-cert-file", "Certificate for outgoing connections to peers."),
         Option.text("peer-client-key-file", "Key of --peer-client-cert-file."),
         Option.text("peer-trusted-ca-file", "CAs that sign peer certificates."),
-        Option.text("peer-crl-file", "List of revoked peer certificates."),
+        Option.text("peer-crl-file", "Revocation list (CRL) for peer certificates."),
         Option.text("peer-cert-allowed-cn", "Common names allowed in peer certificates."),
         Option.text("peer-cert-allowed-hostname", "Host names allowed in peer certificates."),
         Option.flag(
@@ -56,8 +56,11 @@ public final class PemTlsPlugin implements TlsPlugin {
             "self-signed-cert-validity", 1, "Years for which generated certificates are valid."),
         Option.of("cipher-suites", Option.Type.WORDS, "", "Permitted cipher suites."),
         Option.of(
-            "tls-min-version", Option.Type.TEXT, "TLS1.2", "Oldest version: TLS1.2 or TLS1.3."),
-        Option.text("tls-max-version", "Newest version: TLS1.2 or TLS1.3."));
+            "tls-min-version",
+            Option.Type.TEXT,
+            "TLS1.2",
+            "Minimum TLS version: TLS1.2 or TLS1.3."),
+        Option.text("tls-max-version", "Maximum TLS version: TLS1.2 or TLS1.3."));
   }
 
   @Override

@@ -181,7 +181,8 @@ final class StreamedResponse {
     Reply fields = Replies.rangeFields(kvs);
     if (fields.size() > left || kvs.isEmpty()) {
       throw new IllegalStateException(
-          "a part has %d bytes, but only %d are left".formatted(fields.size(), left));
+          "a part has %d bytes, but only %d bytes of the response remain"
+              .formatted(fields.size(), left));
     }
     ByteBuf bytes =
         stream

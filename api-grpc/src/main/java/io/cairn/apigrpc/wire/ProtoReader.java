@@ -63,7 +63,7 @@ public final class ProtoReader {
       throw new MalformedMessage("a field has the number 0");
     }
     if ((tag & 7) == GROUP_END) {
-      throw new MalformedMessage("a group ends that did not begin");
+      throw new MalformedMessage("an end-group tag has no matching start-group tag");
     }
     return tag;
   }
@@ -155,7 +155,7 @@ public final class ProtoReader {
       case DELIMITED -> advance(length());
       case GROUP -> skipGroup(tag);
       case FIXED32 -> advance(4);
-      default -> throw new MalformedMessage("there is no wire type " + (tag & 7));
+      default -> throw new MalformedMessage("unknown wire type " + (tag & 7));
     }
   }
 
@@ -171,7 +171,7 @@ public final class ProtoReader {
       }
       if ((tag & 7) == GROUP_END) {
         if (tag >>> 3 != begin >>> 3) {
-          throw new MalformedMessage("a group ends that did not begin");
+          throw new MalformedMessage("an end-group tag has no matching start-group tag");
         }
         depth--;
         return;

@@ -66,7 +66,7 @@ final class ConsoleFiles {
   private static void send(String file, String type, HttpResponder response) {
     try (InputStream content = ConsoleFiles.class.getResourceAsStream(file)) {
       if (content == null) {
-        throw new IOException("the distribution lacks the console's file " + file);
+        throw new IOException("the distribution lacks the console file " + file);
       }
       response.send(
           HttpResponseStatus.OK, type + "; charset=utf-8", content.readAllBytes(), HEADERS);

@@ -73,7 +73,7 @@ public final class ApiDescription {
                     "200",
                     object(
                         "description",
-                        route.isStream() ? "A stream of results, one a line" : "The result",
+                        route.isStream() ? "A stream of results, one per line" : "The result",
                         "content",
                         json(response)),
                     "default",

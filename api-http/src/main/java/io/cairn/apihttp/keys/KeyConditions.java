@@ -73,7 +73,7 @@ final class KeyConditions {
       return Long.parseLong(number);
     } catch (NumberFormatException e) {
       throw new ApiError.Failure(
-          ApiError.malformed("the entity tag of a key is its revision, not '" + tag + "'"));
+          ApiError.malformed("an entity tag must be the revision of a key, not '" + tag + "'"));
     }
   }
 }

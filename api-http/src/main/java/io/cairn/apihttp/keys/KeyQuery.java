@@ -87,7 +87,7 @@ record KeyQuery(
     if (count == 0) {
       throw new ApiError.Failure(
           ApiError.malformed(
-              "ttl must be a time such as 30s, 5m or 1h, not '" + ttl.getFirst() + "'"));
+              "ttl must be a duration such as 30s, 5m or 1h, not '" + ttl.getFirst() + "'"));
     }
     return switch (duration.group(2)) {
       case "m" -> count * 60;

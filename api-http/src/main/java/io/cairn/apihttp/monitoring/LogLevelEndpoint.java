@@ -76,7 +76,7 @@ public final class LogLevelEndpoint {
         services.store().auth().authorizeSetting(caller, "log-level", level.name()),
         _ -> {
           adjustable.setLevel(level);
-          log.log(level, "changed the level of the log", field("level", level.name()));
+          log.log(level, "changed the log level", field("level", level.name()));
           response.send(HttpResponseStatus.NO_CONTENT, "", "");
         });
   }

@@ -104,7 +104,7 @@ public final class MetricsEndpoint implements MetricSource {
         text,
         (source, failure) ->
             log.warn(
-                "cannot collect the metrics of a part of the server",
+                "cannot collect the metrics of a server component",
                 field("part", source.getClass().getName()),
                 field("error", failure.toString())));
     // The kernel publishes this metric only after recovery, but the alert for a missing leader

@@ -125,7 +125,7 @@ function grant(name, data) {
   const key = read(data.get('key'));
   const all = data.get('prefix') !== null;
   if (key.length === 0 && !all) {
-    throw new Error('Nothing was granted: name a key, or choose all keys that begin with it.');
+    throw new Error('Nothing was granted: enter a key, or choose the prefix option to grant all keys.');
   }
   return call('auth/role/grant', {name, perm: {
     permType: data.get('type'),

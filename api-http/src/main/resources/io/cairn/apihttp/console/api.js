@@ -11,7 +11,7 @@ const RESPONSE_BYTES_MAX = 1000000;
 /** Longer keys do not fit into the path of a request, where each byte takes three characters. */
 const PATH_KEY_BYTES_MAX = 20000;
 
-const NO_LEADER = 'The member has no leader. If this lasts longer than a few seconds, the page Cluster shows why.';
+const NO_LEADER = 'The member has no leader. If this lasts longer than a few seconds, the Cluster page shows why.';
 const NO_SESSION = 'You are not logged in, or your session has expired.';
 
 /** The store's errors by the beginning of their text: the flag that `StoreError` sets, and the message for the user. */
@@ -19,14 +19,14 @@ const ERRORS = {
   'etcdserver: user name is empty': ['needsLogin', NO_SESSION],
   'etcdserver: invalid auth token': ['needsLogin', NO_SESSION],
   'etcdserver: revision of auth store is old': ['needsLogin', NO_SESSION],
-  'etcdserver: permission denied': ['denied', 'Your user has no permission for this.'],
+  'etcdserver: permission denied': ['denied', 'You do not have permission for this request.'],
   'etcdserver: authentication failed, invalid user ID or password': [null, 'The user name or the password is wrong.'],
   'etcdserver: no leader': ['leaderless', NO_LEADER],
   'etcdserver: leader changed': ['leaderless', NO_LEADER],
   'etcdserver: request timed out': ['timedOut',
-    'The request timed out, and the page Cluster may show why. A change may still have been applied, so check before you repeat it.'],
+    'The request timed out, and the Cluster page may show why. A change may still have been applied, so check before you repeat it.'],
   'etcdserver: mvcc: required revision has been compacted': ['compacted', 'This revision has been compacted.'],
-  'etcdserver: mvcc: database space exceeded': [null, 'The storage quota is full. The page Cluster shows what to do.'],
+  'etcdserver: mvcc: database space exceeded': [null, 'The storage quota is full. The Cluster page shows what to do.'],
   'etcdserver: request is too large': [null, 'The request is larger than --max-request-bytes allows.'],
   'etcdserver: too many requests': [null, 'The member is overloaded. Try again in a moment.'],
   'etcdserver: rpc not supported for learner': [null, 'A learner does not serve this request. Use the console of another member.'],
@@ -118,7 +118,7 @@ function parsed(json, {status, statusText}) {
 }
 
 /** Awaits a network operation, and replaces the browser's own text for a failure with `message`. */
-async function connected(operation, message = 'The connection to the member has broken.') {
+async function connected(operation, message = 'The connection to the member was lost.') {
   try {
     return await operation;
   } catch (error) {

@@ -24,7 +24,7 @@ export function changesPage(address, signal) {
   const changes = table(HEADINGS, []);
   changes.classList.add('changes');
   const list = changes.querySelector('tbody');
-  const prefix = el('input', {type: 'search', value: address, placeholder: 'Prefix, or nothing for all keys', 'aria-label': 'Prefix'});
+  const prefix = el('input', {type: 'search', value: address, placeholder: 'Prefix (empty for all keys)', 'aria-label': 'Prefix'});
   const status = el('p', {class: 'quiet'});
   const pause = el('button', {
     type: 'button',

@@ -49,7 +49,7 @@ async function summarize(folder, separator, signal) {
     bars(largest.map((entry) => ({key: entry.key, amount: entry.bytes, text: estimate(entry)})), label),
     el('h2', {}, 'Most writes recently'),
     found.busiest.length ? bars(found.busiest.map((entry) => ({...entry, text: counted(entry.amount, 'write')})), label)
-      : quiet('None of the latest writes that the member has in memory is in this folder.'),
+      : quiet('This folder has had no recent writes.'),
   ];
 }
 

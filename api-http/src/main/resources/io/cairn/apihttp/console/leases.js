@@ -48,7 +48,7 @@ export function leasesPage(_, signal) {
     if (!error.denied) {
       throw error;
     }
-    place.replaceChildren(quiet('This list needs the permission to read every key that has a lease. Each key shows its own lease.'));
+    place.replaceChildren(quiet('To list leases, you need permission to read every key that has a lease. Each key shows its own lease.'));
   }), () => place.replaceChildren());
   return el('div', {},
     el('div', {class: 'line'},

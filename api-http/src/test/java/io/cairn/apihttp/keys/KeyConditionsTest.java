@@ -59,6 +59,6 @@ final class KeyConditionsTest {
 
     assertThatThrownBy(this::guard)
         .isInstanceOf(ApiError.Failure.class)
-        .hasMessage("the entity tag of a key is its revision, not 'W/\"7\"'");
+        .hasMessage("an entity tag must be the revision of a key, not 'W/\"7\"'");
   }
 }

@@ -48,7 +48,7 @@ public record IssuerOptions(
           "the client id is missing: without it, tokens for other services would be accepted");
     }
     if (user.name().isEmpty()) {
-      throw new IllegalArgumentException("the claim that names the user is missing");
+      throw new IllegalArgumentException("the name of the username claim is missing");
     }
   }
 

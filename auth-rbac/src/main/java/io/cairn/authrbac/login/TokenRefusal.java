@@ -18,8 +18,8 @@ final class TokenRefusal extends RuntimeException {
         "this member does not know the token; it may have expired, or the member has restarted"),
     REVOKED("the token's user has been deleted or has another password"),
     OUTDATED(
-        "the token is older than a change of its user's password, the deletion of its user, "
-            + "the last 'auth disable', or the users that this member loaded at its start"),
+        "the token was issued before its user was deleted or changed the password, before the"
+            + " last 'auth disable', or before the users that this member loaded at startup"),
     EXPIRED("the token has expired"),
     NOT_YET_VALID("the token is not valid yet; compare the clocks of the member and the issuer"),
     NO_EXPIRY("the token has no claim 'exp'"),

@@ -58,7 +58,7 @@ final class JsonConnection implements Connection {
   @Override
   public int call(byte[] headers, byte[] body, int length) {
     if (waiting) {
-      throw new IllegalStateException("the last request has not been answered");
+      throw new IllegalStateException("the previous request has no response yet");
     }
     waiting = true;
     byte[] number = Integer.toString(length).getBytes(ISO_8859_1);

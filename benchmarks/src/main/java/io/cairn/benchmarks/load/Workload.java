@@ -91,11 +91,12 @@ public record Workload(
   /** Checks that there are requests, clients and keys. */
   public Workload {
     require(
-        connections >= 1 && inFlight >= 1, "connections and requests in flight must be at least 1");
+        connections >= 1 && inFlight >= 1,
+        "the numbers of connections and of requests in flight must be at least 1");
     require(connections <= inFlight, "there must not be more connections than requests in flight");
     require(
         firstKey >= 0 && keys >= 1 && rangeKeys >= 1,
-        "the first key must not be negative, and numbers of keys must be at least 1");
+        "the first key must not be negative, and key counts must be at least 1");
     require((long) firstKey + keys < KEYS_MAX, "key numbers must be below " + KEYS_MAX);
     require(
         operation != Operation.RANGE || rangeKeys <= keys,
@@ -103,7 +104,7 @@ public record Workload(
     require(valueBytes >= 0 && watchers >= 0, "sizes and counts must not be negative");
     require(
         watchers == 0 || (watchConnections >= 1 && watchConnections <= watchers),
-        "watchers need at least one connection, and at most one each");
+        "the number of watch connections must be between 1 and the number of watchers");
   }
 
   /** A load of {@code operation} with default values for everything else. */

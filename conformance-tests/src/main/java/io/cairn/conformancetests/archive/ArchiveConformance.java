@@ -133,7 +133,7 @@ public abstract class ArchiveConformance {
 
   @Nested
   @TestsRule(ArchiveRules.B2)
-  @DisplayName("B2 an object appears whole or not at all, and may be put again")
+  @DisplayName("B2 a put is atomic, and may be repeated")
   class Atomicity {
     @Test
     void readerNeverSeesPartOfAnObject() throws Exception {
@@ -166,7 +166,7 @@ public abstract class ArchiveConformance {
 
   @Nested
   @TestsRule(ArchiveRules.B3)
-  @DisplayName("B3 only an object that does not exist is absent")
+  @DisplayName("B3 an object is reported as absent only if it does not exist")
   class Absence {
     @Test
     void unknownNamesAreAbsent() throws IOException {
@@ -231,7 +231,7 @@ public abstract class ArchiveConformance {
 
   @Nested
   @TestsRule(ArchiveRules.B5)
-  @DisplayName("B5 delete removes one object, and accepts an absent one")
+  @DisplayName("B5 delete removes one object, and succeeds if the object does not exist")
   class Deletion {
     @Test
     void onlyTheNamedObjectDisappears() throws IOException {
@@ -258,7 +258,7 @@ public abstract class ArchiveConformance {
 
   @Nested
   @TestsRule(ArchiveRules.B6)
-  @DisplayName("B6 a URL determines the objects of a store")
+  @DisplayName("B6 the URL alone determines which objects a store contains")
   class Locations {
     @Test
     void secondStoreSeesTheObjects() throws IOException {

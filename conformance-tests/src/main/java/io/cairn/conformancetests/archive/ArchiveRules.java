@@ -22,17 +22,17 @@ final class ArchiveRules {
               Rule.must(B1, "an object is read back exactly as it was put")
                   .withMistake("the store ignores the offset of the content, or keeps its array")
                   .withUntested("durability after a power failure"),
-              Rule.must(B2, "an object appears whole or not at all, and may be put again")
+              Rule.must(B2, "a put is atomic, and may be repeated")
                   .withMistake("the store writes an object under its final name")
                   .withUntested("a put that fails"),
-              Rule.must(B3, "only an object that does not exist is absent")
+              Rule.must(B3, "an object is reported as absent only if it does not exist")
                   .withMistake("the store throws an exception for an absent object")
                   .withUntested("a store that is unreachable or denies access"),
               Rule.must(B4, "a listing is complete and sorted, and starts and stops where asked")
                   .withMistake("the store reads only the first page, or sorts directories by name"),
-              Rule.must(B5, "delete removes one object, and accepts an absent one")
+              Rule.must(B5, "delete removes one object, and succeeds if the object does not exist")
                   .withMistake("the store throws an exception for an absent object"),
-              Rule.must(B6, "a URL determines the objects of a store")
+              Rule.must(B6, "the URL alone determines which objects a store contains")
                   .withMistake("the store uses the path of its URL without a final slash"),
               Rule.must(B7, "several threads and stores may work at the same time")
                   .withMistake("all uploads share a buffer or a temporary file")));

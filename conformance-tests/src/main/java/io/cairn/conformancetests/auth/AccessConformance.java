@@ -215,7 +215,7 @@ public abstract class AccessConformance {
 
   @Nested
   @TestsRule(AccessRules.A7)
-  @DisplayName("A7 commands bring the hash of a password; an empty one stays empty")
+  @DisplayName("A7 commands carry the password hash; an empty password stays empty")
   class Hashes {
     @Test
     void hashIsStoredAsItCame() {
@@ -275,7 +275,7 @@ public abstract class AccessConformance {
 
   @Nested
   @TestsRule(AccessRules.A9)
-  @DisplayName("A9 a token becomes invalid with its user, its password or access control")
+  @DisplayName("A9 a token becomes invalid after user deletion, password change or 'auth disable'")
   class TokensEnd {
     /** Uses a token once, so that the authenticator may have cached it. */
     private String used(ExaminedAccess access, String token) {
@@ -332,7 +332,7 @@ public abstract class AccessConformance {
 
   @Nested
   @TestsRule(AccessRules.A10)
-  @DisplayName("A10 a range is permitted if every key in it is, and no other")
+  @DisplayName("A10 a range is permitted if and only if every key in it is permitted")
   class Ranges {
     @Test
     void permissionsUniteWithoutGaps() {
@@ -382,7 +382,7 @@ public abstract class AccessConformance {
 
   @Nested
   @TestsRule(AccessRules.A11)
-  @DisplayName("A11 only users with the role root administer, and they may do everything")
+  @DisplayName("A11 only users with the role root may administer, and they have every permission")
   class Administrators {
     private final List<Access> everything =
         List.of(

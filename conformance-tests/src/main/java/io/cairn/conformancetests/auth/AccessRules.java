@@ -46,7 +46,7 @@ final class AccessRules {
                   .withMistake(
                       "a record has additional fields, or is stored under a different key "
                           + "than AccessTable defines"),
-              Rule.must(A7, "commands bring the hash of a password; an empty one stays empty")
+              Rule.must(A7, "commands carry the password hash; an empty password stays empty")
                   .withMistake(
                       "the password is hashed again when the command is applied, or"
                           + " an empty one is hashed"),
@@ -61,12 +61,15 @@ final class AccessRules {
                   .withMistake(
                       "tokens are kept after the password has changed, or after"
                           + " access control was turned off and on"),
-              Rule.must(A10, "a range is permitted if every key in it is, and no other")
+              Rule.must(A10, "a range is permitted if and only if every key in it is permitted")
                   .withMistake(
-                      "each permission is compared with the range alone; several may"
-                          + " cover it together, and one for a single key has no end; or a"
-                          + " permission to read also permits writes"),
-              Rule.must(A11, "only users with the role root administer, and they may do everything")
+                      "permissions are checked one by one although several may cover the range"
+                          + " together, a single-key permission is treated as a range, or a read"
+                          + " permission also permits writes"),
+              Rule.must(
+                      A11,
+                      "only users with the role root may administer, and they have every"
+                          + " permission")
                   .withMistake(
                       "any valid login permits administration, or anonymous calls are"
                           + " checked as if access control were off")));

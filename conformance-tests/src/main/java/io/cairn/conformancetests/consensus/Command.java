@@ -79,6 +79,7 @@ final class Command implements Proposal {
 
   @Override
   public String toString() {
-    return "%s (of %d; came back at %s, dropped as %s)".formatted(text, proposer, returns, drops);
+    return "%s (proposed by %d; returned at %s, dropped as %s)"
+        .formatted(text, proposer, returns, drops);
   }
 }

@@ -33,7 +33,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
   @Nested
   @TestsRule(ConsensusRules.C8)
-  @DisplayName("C8 a change takes effect if the state machine accepts it, one at a time")
+  @DisplayName("C8 membership changes take effect one at a time, if the state machine accepts them")
   class Changes {
     @Test
     void anAcceptedChangeTakesEffectWhenItIsApplied() {
@@ -86,7 +86,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
   @Nested
   @TestsRule(ConsensusRules.C9)
-  @DisplayName("C9 the state machine is called on a lane, by one call at a time")
+  @DisplayName("C9 the state machine is called on a lane and never concurrently")
   class Lanes {
     @Test
     void stateMachineIsNotifiedOfTheLeader() {
@@ -151,7 +151,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
   @Nested
   @TestsRule(ConsensusRules.C11)
-  @DisplayName("C11 after a failed sync the member ends and acknowledges nothing")
+  @DisplayName("C11 after a failed sync the member exits and acknowledges nothing")
   class FailedSyncs {
     @Test
     void nothingIsAcknowledgedThatMayBeLost() {
@@ -258,7 +258,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
     private void assertTheStateArrived(Member behind) {
       assumeThat(behind.machine().installs())
-          .as("the engine still had every entry, so that no snapshot was sent")
+          .as("no snapshot was sent, because the engine still had every entry")
           .isPositive();
       assertThat(behind.machine().applied()).isEqualTo(cluster.ledger().texts());
     }

@@ -43,22 +43,22 @@ final class ConsensusRules {
                           + "applied again after a restart because the engine ignores the state "
                           + "machine's applied point")
                   .withUntested(
-                      "that an entry is durable on this member too, and not only on a " + "quorum"),
+                      "whether an entry is durable on this member, and not only on a quorum"),
               Rule.must(C2, "all members apply the same entry at the same index")
                   .withMistake(
                       "a vote or an entry was acknowledged before it was synced, so"
                           + " that two leaders could commit at one index"),
               Rule.must(
                       C3,
-                      "a proposal enters the log at most once; its object is returned on its member"
-                          + " only, or is dropped, once, and not both")
+                      "a proposal enters the log at most once, and is either returned on the"
+                          + " proposing member or dropped, exactly once")
                   .withMistake(
-                      "a forwarded proposal is sent again after a lost response, or a "
-                          + "proposal is dropped and its entry still returns its object"),
+                      "a forwarded proposal is sent again after a lost response, or a dropped"
+                          + " proposal is still returned with its entry"),
               Rule.must(C4, "a proposal dropped for any reason but a timeout is never applied")
                   .withMistake(
-                      "a proposal is dropped with another reason although it may be"
-                          + " in the log of some member; that is TIMED_OUT"),
+                      "a proposal that may be in some member's log is dropped with a reason"
+                          + " other than TIMED_OUT"),
               Rule.must(
                       C5,
                       "a proposal made while no leader is known waits until the request timeout")
@@ -69,36 +69,37 @@ final class ConsensusRules {
                       C6,
                       "pending proposals are bounded by count and bytes; further ones are dropped")
                   .withMistake(
-                      "proposals that wait for a leader or for the log are not"
-                          + " counted, or their bytes are not"),
+                      "the count or the byte total omits proposals that wait for a leader or for"
+                          + " the log"),
               Rule.must(C7, "a read shows everything that was acknowledged before it was requested")
                   .withMistake(
-                      "the leader answers from its own commit index without asking a"
+                      "the leader serves reads from its own commit index without asking a"
                           + " majority, or before an entry of its term is committed")
-                  .withUntested("leader leases: clocks here run at one rate"),
+                  .withUntested(
+                      "leader leases, because all clocks in the kit run at the same rate"),
               Rule.must(
                       C8,
-                      "a membership change takes effect when it is applied, if the state"
-                          + " machine accepts it; one at a time")
+                      "membership changes take effect one at a time, when they are applied and"
+                          + " the state machine accepts them")
                   .withMistake(
                       "a change takes effect when it is appended, or a second one is"
                           + " accepted while the first is not applied")
                   .withUntested("promotion, removal, and changes while members fail"),
               Rule.must(
                       C9,
-                      "the state machine is called on a lane, by one call at a time, also when the"
-                          + " leader changes")
+                      "the state machine is called on a lane and never concurrently, also when"
+                          + " the leader changes")
                   .withMistake(
                       "the state machine is called from the thread that proposed, or"
                           + " from two lanes, or gets no notice of the leader")
-                  .withUntested("that it is the same lane each time"),
+                  .withUntested("whether every call runs on the same lane"),
               Rule.must(C10, "the log is truncated only at or below the durable index")
                   .withMistake(
                       "the log is truncated up to the applied index instead of the state "
                           + "machine's durableIndex"),
               Rule.must(
                       C11,
-                      "after a failed sync of the log the member ends and acknowledges nothing")
+                      "after a failed sync of the log the member exits and acknowledges nothing")
                   .withMistake(
                       "a failed sync is retried, although the content of the disk is "
                           + "unknown after it")
@@ -116,29 +117,31 @@ final class ConsensusRules {
                   .withMistake(
                       "an interrupted transfer starts over and repeats parts; it must "
                           + "continue at resumeFrom"),
-              Rule.must(C14, "the received state is the one after the entry at its point")
+              Rule.must(C14, "a snapshot contains the state after the entry at its applied point")
                   .withMistake(
                       "the snapshot is read while entries are applied, but reports the "
                           + "point at which it began"),
               Rule.must(
-                      C15, "a state is installed only above what is applied, before later entries")
+                      C15,
+                      "a snapshot is installed only if it is newer than the applied state,"
+                          + " and before later entries")
                   .withMistake(
                       "later entries are applied before the snapshot is installed, or an "
                           + "older snapshot replaces a newer one")
                   .withUntested(
-                      "a crash between the log's record and the installation: how the state machine"
-                          + " learns of the record is not part of the contract"),
+                      "a crash after the log has recorded a snapshot but before the snapshot is"
+                          + " installed"),
               Rule.must(
                       C16,
-                      "a member that says it leads after a read index has led when it asked for"
-                          + " the index")
+                      "a member that reports itself as leader after a read index was the leader"
+                          + " when it requested the index")
                   .withMistake(
-                      "reads are answered before the status shows the term in which the index"
-                          + " was found"),
+                      "reads are served before the status shows the term in which the index was"
+                          + " found"),
               Rule.must(
                       ALL,
-                      "all rules under random proposals, reads, crashes, power cuts, partitions,"
-                          + " loss")
+                      "all rules hold under random proposals, reads, crashes, power cuts,"
+                          + " partitions and message loss")
                   .withMistake(
                       "something that must survive a crash is used or sent before it is "
                           + "synced; replay the test with the seed in its name")));

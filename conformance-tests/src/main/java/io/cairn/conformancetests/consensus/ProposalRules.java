@@ -199,7 +199,7 @@ abstract class ProposalRules {
 
   @Nested
   @TestsRule(ConsensusRules.C3)
-  @DisplayName("C3 a proposal is returned once, on its member only, or is dropped once")
+  @DisplayName("C3 a proposal is either returned on the proposing member or dropped, exactly once")
   class Answers {
     @Test
     void theObjectComesBackWhereItWasProposed() {
@@ -251,7 +251,7 @@ abstract class ProposalRules {
 
   @Nested
   @TestsRule(ConsensusRules.C4)
-  @DisplayName("C4 a proposal that is dropped for good is never applied")
+  @DisplayName("C4 a proposal that is definitely dropped is never applied")
   class Drops {
     @Test
     void proposalsOfIsolatedLeaderAreNeverApplied() {
@@ -306,7 +306,9 @@ abstract class ProposalRules {
       Member follower = cluster.follower();
       cluster.network().isolate(follower.id());
       cluster.world().runUntil(() -> knowsNoLeader(follower), Cluster.PATIENCE_MILLIS);
-      assumeThat(knowsNoLeader(follower)).as("notices that it is alone").isTrue();
+      assumeThat(knowsNoLeader(follower))
+          .as("the isolated member notices that it has no leader")
+          .isTrue();
 
       Command command = follower.propose();
       cluster.world().passMillis(500);
@@ -314,7 +316,7 @@ abstract class ProposalRules {
       cluster.network().heal();
       cluster.world().runUntil(command::isAnswered, Cluster.REQUEST_MILLIS);
 
-      assertThat(answeredAtOnce).as("an answer while there is no leader").isFalse();
+      assertThat(answeredAtOnce).as("a response while there is no leader").isFalse();
       assertThat(command.isApplied()).as(command.toString()).isTrue();
     }
 
@@ -371,7 +373,7 @@ abstract class ProposalRules {
 
   @Nested
   @TestsRule(ConsensusRules.C7)
-  @DisplayName("C7 a read shows everything that was acknowledged before")
+  @DisplayName("C7 a read sees every write that was acknowledged before it")
   class Reads {
     @Test
     void theOnlyMemberAnswersAtOnce() {

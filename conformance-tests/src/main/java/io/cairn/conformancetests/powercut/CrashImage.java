@@ -157,7 +157,7 @@ final class CrashImage {
           size = to;
         }
         case Recording.Naming _ ->
-            throw new IllegalStateException("a directory change is not a change of a file");
+            throw new IllegalStateException("expected a file change, but found a directory change");
       }
     }
 

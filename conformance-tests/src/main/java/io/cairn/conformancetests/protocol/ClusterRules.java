@@ -31,8 +31,8 @@ final class ClusterRules {
   @Test
   @TestsRule("CLUSTER-1")
   @RuleText(
-      "the member list has each member once, in order of ids, with names and URLs, including the"
-          + " one that answers")
+      "the member list has every member once, including the responding one, ordered by ID, with"
+          + " names and URLs")
   void listHasEveryMember(Client client) {
     MemberListResponse response = members(client);
 
@@ -61,7 +61,7 @@ final class ClusterRules {
 
   @Test
   @TestsRule("CLUSTER-3")
-  @RuleText("headers of this service have no revision")
+  @RuleText("response headers of the cluster service have no revision")
   void headersTellNoRevision(Client client) {
     var header = members(client).getHeader();
 

@@ -34,7 +34,7 @@ final class CompactRules {
 
   @Test
   @TestsRule("COMPACT-1")
-  @RuleText("revisions below the compact revision cannot be read; it and later ones can")
+  @RuleText("revisions below the compact revision cannot be read; all others can")
   void compactedRevisionsCannotBeRead(Client client) throws Exception {
     ByteString key = client.key("a");
     List<Long> revisions = history(client, key, 6);
@@ -71,7 +71,7 @@ final class CompactRules {
 
   @Test
   @TestsRule("COMPACT-3")
-  @RuleText("a compaction takes no revision, and its header has the current one")
+  @RuleText("a compaction creates no revision, and its header has the current revision")
   void compactionTakesNoRevision(Client client) {
     List<Long> revisions = history(client, client.key("a"), 3);
 

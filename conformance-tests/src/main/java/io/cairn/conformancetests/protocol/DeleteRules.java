@@ -20,7 +20,7 @@ final class DeleteRules {
   @Test
   @ExclusiveStore
   @TestsRule("DELETE-1")
-  @RuleText("a deletion takes one revision for any number of keys")
+  @RuleText("a deletion creates one revision, however many keys it deletes")
   void deletionTakesOneRevision(Client client) {
     for (ByteString key : Requests.keys(client.prefix(), 5)) {
       var _ = client.put(key, "1");
@@ -38,7 +38,7 @@ final class DeleteRules {
   @Test
   @ExclusiveStore
   @TestsRule("DELETE-2")
-  @RuleText("a deletion without matching keys takes no revision")
+  @RuleText("a deletion without matching keys creates no revision")
   void deletionOfNothingTakesNoRevision(Client client) {
     var _ = client.put(client.key("a"), "1");
     long before = client.revision();
@@ -56,7 +56,7 @@ final class DeleteRules {
 
   @Test
   @TestsRule("DELETE-3")
-  @RuleText("the end of the range and all keys outside are kept")
+  @RuleText("a deletion keeps the range end and all keys outside the range")
   void endOfTheRangeStays(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 6);
     keys.forEach(key -> client.put(key, "1"));
@@ -118,7 +118,7 @@ final class DeleteRules {
   @Test
   @ExclusiveStore
   @TestsRule("DELETE-7")
-  @RuleText("a range end of one zero byte selects all keys from the key on")
+  @RuleText("a range end of one zero byte selects the key and all greater keys")
   void endOfZeroMeansEverythingBehind(Client client) {
     List<ByteString> keys = Requests.keys(ByteString.copyFrom(new byte[] {(byte) 0xff}), 3);
     keys.forEach(key -> client.put(key, "1"));

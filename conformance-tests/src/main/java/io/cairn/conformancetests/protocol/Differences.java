@@ -40,7 +40,7 @@ final class Differences {
           differs("RANGE-8", "3.7", "keys_only keeps the lease"),
           differs("RANGE-15", "3.5", "an empty range end is treated as a range"),
           differs("ORDER-5", "3.5", "an unknown order counts as none"),
-          ends("ORDER-7", "3.5", "an unknown target crashes the server"),
+          ends("ORDER-7", "3.5", "an unknown sort target crashes the server"),
           differs("STREAM-1", "3.7", NO_RANGE_STREAM),
           differs("STREAM-2", "3.7", NO_RANGE_STREAM),
           differs("STREAM-3", "3.7", NO_RANGE_STREAM),

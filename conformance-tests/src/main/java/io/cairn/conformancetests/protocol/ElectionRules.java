@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class ElectionRules {
   @Test
   @TestsRule("ELECT-1")
-  @RuleText("the first candidate leads, and Leader returns its key and value")
+  @RuleText("the first candidate becomes the leader, and Leader returns its key and value")
   void theFirstCandidateLeads(Client client) throws Exception {
     LeaderKey won = lead(client, "first");
 
@@ -100,7 +100,7 @@ final class ElectionRules {
 
   @Test
   @TestsRule("ELECT-6")
-  @RuleText("the end of the leader's lease passes the leadership on")
+  @RuleText("when the leader's lease ends, the next candidate becomes the leader")
   void leadershipEndsWithItsLease(Client client) throws Exception {
     LeaderKey first = lead(client, "first");
     Future<CampaignResponse> second = enqueue(client.elsewhere(), "second");

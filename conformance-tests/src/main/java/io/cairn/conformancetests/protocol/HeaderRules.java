@@ -42,7 +42,7 @@ final class HeaderRules {
 
   @Test
   @TestsRule("HEADER-1")
-  @RuleText("every header has the cluster, the answering member and a term")
+  @RuleText("every header has the cluster ID, the responding member's ID and a term")
   void headersNameRespondingMember(Client client) {
     ResponseHeader self =
         client.endpoint().cluster().memberList(MemberListRequest.getDefaultInstance()).getHeader();

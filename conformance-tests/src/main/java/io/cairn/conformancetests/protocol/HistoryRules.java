@@ -149,7 +149,8 @@ final class HistoryRules {
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
   @TestsRule("HISTORY-1")
-  @RuleText("a random history gives the results of a naive model, and a watcher sees its changes")
+  @RuleText(
+      "the results of a random history match a reference model, and a watcher sees every change")
   void answersAreThoseOfTheModel(long seed, Client client) {
     int requests = Level.ofThisRun().pick(150, 1_000);
     Watchers watchers = client.watchers();

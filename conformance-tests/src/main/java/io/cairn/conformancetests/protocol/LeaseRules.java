@@ -38,7 +38,7 @@ final class LeaseRules {
   @Test
   @ExclusiveStore
   @TestsRule("LEASE-1")
-  @RuleText("a lease gets a unique positive id, and takes no revision")
+  @RuleText("a lease grant returns a unique positive ID and creates no revision")
   void leaseGetsAnId(Client client) {
     long before = client.revision();
 
@@ -70,7 +70,7 @@ final class LeaseRules {
 
   @Test
   @TestsRule("LEASE-3")
-  @RuleText("a TTL above the maximum is refused, one below the minimum is raised")
+  @RuleText("a TTL above the maximum is refused; a TTL below the minimum is raised to it")
   void timeToLiveIsBounded(Client client) throws Exception {
     assertRefused(
         Code.OUT_OF_RANGE,
@@ -88,7 +88,7 @@ final class LeaseRules {
   @Test
   @ExclusiveStore
   @TestsRule("LEASE-4")
-  @RuleText("revoking deletes all keys of the lease in one revision, which the header has")
+  @RuleText("revoking a lease deletes all of its keys in one revision, which the header reports")
   void revokingDeletesTheKeys(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 5);
     long lease = client.lease(600);
@@ -107,7 +107,7 @@ final class LeaseRules {
   @Test
   @ExclusiveStore
   @TestsRule("LEASE-5")
-  @RuleText("revoking a lease without keys takes no revision")
+  @RuleText("revoking a lease without keys creates no revision")
   void revokingWithoutKeysTakesNoRevision(Client client) {
     long lease = client.lease(600);
     long before = client.revision();
@@ -133,7 +133,7 @@ final class LeaseRules {
 
   @Test
   @TestsRule("LEASE-7")
-  @RuleText("renewals are answered in order, for an unknown lease with TTL 0")
+  @RuleText("keep-alive responses arrive in order, with TTL 0 for an unknown lease")
   void renewalsAreAnsweredInTurn(Client client) {
     long first = client.lease(300);
     long second = client.lease(400);
@@ -153,7 +153,7 @@ final class LeaseRules {
 
   @Test
   @TestsRule("LEASE-8")
-  @RuleText("a stream of renewals ends with OK when the client ends it")
+  @RuleText("a keep-alive stream ends with OK when the client closes it")
   void renewalsEndWell(Client client) {
     var renewals = client.renewals();
     renewals.send(renewal(client.lease(300)));
@@ -166,7 +166,8 @@ final class LeaseRules {
 
   @Test
   @TestsRule("LEASE-9")
-  @RuleText("TimeToLive returns the times and, if requested, the keys of a lease")
+  @RuleText(
+      "TimeToLive returns the granted and remaining TTL and, if requested, the keys of a lease")
   void leaseHasItsTimesAndKeys(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 3);
     long lease = client.lease(600);
@@ -200,7 +201,7 @@ final class LeaseRules {
 
   @Test
   @TestsRule("LEASE-11")
-  @RuleText("the list has every lease that is not revoked")
+  @RuleText("the lease list contains every lease that has not been revoked")
   void listHasEveryLease(Client client) {
     long first = client.lease(600);
     long second = client.lease(700);
@@ -258,7 +259,7 @@ final class LeaseRules {
   @Test
   @TestsRule("LEASE-14")
   @RuleText(
-      value = "a time to live of 1 is raised to 2 with the usual election timeout",
+      value = "with the default election timeout, a TTL of 1 is raised to 2",
       demand = Demand.MAY)
   void usualMinimumIsTwo(Client client) {
     assertThat(client.grant(LeaseGrantRequest.newBuilder().setTTL(1)).getTTL()).isEqualTo(2);

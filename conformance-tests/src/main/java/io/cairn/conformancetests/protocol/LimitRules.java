@@ -68,7 +68,7 @@ final class LimitRules {
 
   @Test
   @TestsRule("LIMIT-2")
-  @RuleText("a message of more than 2 MiB is refused unread")
+  @RuleText("a message above 2 MiB is refused without being read")
   void messagesHaveALimit(Client client) throws Exception {
     PutRequest request = sized(client, MESSAGE_BYTES_MAX + 1);
 
@@ -125,7 +125,7 @@ final class LimitRules {
 
   @Test
   @TestsRule("FORM-3")
-  @RuleText("unknown services and methods are refused by name")
+  @RuleText("unknown services and methods are refused, and the error names them")
   void unknownMethodsAreRefusedByName(Client client) throws Exception {
     assertRefused(
         Code.UNIMPLEMENTED,

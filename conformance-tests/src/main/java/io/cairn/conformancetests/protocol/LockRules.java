@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class LockRules {
   @Test
   @TestsRule("LOCK-1")
-  @RuleText("a lock is a key under its name, named after its lease and attached to it")
+  @RuleText(
+      "a lock's key consists of the lock name and the lease ID, and is attached to that lease")
   void aLockIsAKey(Client client) throws Exception {
     long lease = client.lease(Waiting.TTL_SECONDS);
 
@@ -60,7 +61,7 @@ final class LockRules {
 
   @Test
   @TestsRule("LOCK-4")
-  @RuleText("the end of the holder's lease passes the lock on")
+  @RuleText("when the holder's lease ends, the next waiter gets the lock")
   void theLockEndsWithItsLease(Client client) throws Exception {
     long lease = client.lease(Waiting.TTL_SECONDS);
     var _ = responseOf(client, lock(client, lease));
@@ -73,7 +74,7 @@ final class LockRules {
 
   @Test
   @TestsRule("LOCK-5")
-  @RuleText("the holder gets the same key at once if it asks again with its lease")
+  @RuleText("a holder that locks again with the same lease gets the same key immediately")
   void theHolderMayAskAgain(Client client) throws Exception {
     long lease = client.lease(Waiting.TTL_SECONDS);
     ByteString key = responseOf(client, lock(client, lease)).getKey();

@@ -69,7 +69,7 @@ final class MaintenanceRules {
 
   @Test
   @TestsRule("MAINT-3")
-  @RuleText("the status has quota, storage version and downgrade")
+  @RuleText("the status has the quota, the storage version and the downgrade information")
   void statusHasQuotaAndVersions(Client client) {
     StatusResponse status = status(client);
 
@@ -181,7 +181,7 @@ final class MaintenanceRules {
 
   @Test
   @TestsRule("MAINT-10")
-  @RuleText("a backup has the version of its format")
+  @RuleText("a backup reports its storage version")
   void backupHasItsVersion(Client client) {
     Iterator<SnapshotResponse> pieces =
         client.endpoint().maintenance().snapshot(SnapshotRequest.getDefaultInstance());

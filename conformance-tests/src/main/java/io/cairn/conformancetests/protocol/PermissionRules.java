@@ -28,7 +28,7 @@ final class PermissionRules {
 
   @Test
   @TestsRule("PERM-1")
-  @RuleText("a wrong password and an unknown user are refused alike")
+  @RuleText("a wrong password and an unknown user get the same error")
   void failedLoginsLookAlike(Client client) throws Exception {
     String name = TestUser.create(client).name();
 
@@ -60,7 +60,7 @@ final class PermissionRules {
 
   @Test
   @TestsRule("PERM-3")
-  @RuleText("an invented token is refused")
+  @RuleText("a forged token is refused")
   void inventedTokensAreRefused(Client client) throws Exception {
     assertRefused(
         Code.UNAUTHENTICATED, "etcdserver: invalid auth token", client.withToken("invented")::all);
@@ -68,7 +68,7 @@ final class PermissionRules {
 
   @Test
   @TestsRule("PERM-4")
-  @RuleText("a permission to read permits no write, and a permission to write no read")
+  @RuleText("a read permission does not allow writes, and a write permission does not allow reads")
   void readsAndWritesArePermittedSeparately(Client client) throws Exception {
     Client user =
         TestUser.create(client)
@@ -132,7 +132,7 @@ final class PermissionRules {
 
   @Test
   @TestsRule("PERM-8")
-  @RuleText("a revoked permission also ends for tokens that were issued before")
+  @RuleText("revoking a permission also affects tokens that were issued earlier")
   void revocationTakesEffect(Client client) throws Exception {
     TestUser user = TestUser.create(client).grant(Permission.Type.READ, "a", "b");
     Client before = user.logIn();
@@ -162,7 +162,7 @@ final class PermissionRules {
 
   @Test
   @TestsRule("PERM-10")
-  @RuleText("a token ends when its user's password changes")
+  @RuleText("a token becomes invalid when its user's password changes")
   void tokensEndWithThePassword(Client client) throws Exception {
     TestUser user = TestUser.create(client).grant(Permission.Type.READ, "a", "b");
     Client before = user.logIn();

@@ -20,11 +20,11 @@ final class ProtocolMistakes {
                   + " although the key still exists"),
           Map.entry(
               "COMPARE",
-              "a key that does not exist is skipped; its version, revisions and lease" + " are 0"),
+              "a missing key is skipped instead of being compared with version, revisions and"
+                  + " lease 0"),
           Map.entry(
               "DELETE",
-              "each deleted key takes a separate revision, or the end of the range is "
-                  + "included"),
+              "each deleted key gets a separate revision, or the end of the range is included"),
           Map.entry(
               "EVENT",
               "events are sent per key and not per revision, or events are repeated when a"
@@ -41,8 +41,8 @@ final class ProtocolMistakes {
           Map.entry("HEADER", "the header is filled before the request is executed"),
           Map.entry(
               "HISTORY",
-              "a request in a random history is answered differently; the first"
-                  + " difference and its seed are in the message"),
+              "a response differs from the reference model; the message shows the first"
+                  + " difference and the seed"),
           Map.entry(
               "LEASE",
               "a lease keeps keys that were put again with another lease, or its keys"
@@ -58,12 +58,12 @@ final class ProtocolMistakes {
           Map.entry("ORDER", "the limit is applied before results are sorted"),
           Map.entry(
               "PUT",
-              "previous values, versions or the lease are read from another state"
-                  + " than the one that the put changes"),
+              "previous values, versions or the lease are not read from the state that the put"
+                  + " changes"),
           Map.entry(
               "RANGE",
-              "a read is answered from a state older than an acknowledged write, or the "
-                  + "count and more are computed after the limit"),
+              "a read is served from a state older than an acknowledged write, or 'count' and"
+                  + " 'more' are computed after the limit"),
           Map.entry(
               "STREAM",
               "each message is treated as a separate range, with its own count, header or "

@@ -29,7 +29,7 @@ final class PutRules {
   @Test
   @ExclusiveStore
   @TestsRule("PUT-1")
-  @RuleText("a put takes the next revision, which its header has")
+  @RuleText("a put creates the next revision, which its header reports")
   void putTakesTheNextRevision(Client client) {
     long before = client.revision();
 
@@ -91,7 +91,7 @@ final class PutRules {
 
   @Test
   @TestsRule("PUT-4")
-  @RuleText("ignore_value keeps the value and takes the lease")
+  @RuleText("ignore_value keeps the value and updates the lease")
   void ignoreValueKeepsTheValue(Client client) {
     ByteString key = client.key("a");
     long lease = client.lease(600);
@@ -107,7 +107,7 @@ final class PutRules {
 
   @Test
   @TestsRule("PUT-5")
-  @RuleText("ignore_lease keeps the lease and takes the value")
+  @RuleText("ignore_lease keeps the lease and updates the value")
   void ignoreLeaseKeepsTheLease(Client client) {
     ByteString key = client.key("a");
     long lease = client.lease(600);
@@ -143,7 +143,7 @@ final class PutRules {
 
   @Test
   @TestsRule("PUT-7")
-  @RuleText("a put with ignore_value or ignore_lease must not have that field")
+  @RuleText("a put with ignore_value must have no value, and a put with ignore_lease no lease")
   void ignoredFieldsMustBeEmpty(Client client) throws Exception {
     ByteString key = client.key("a");
     var _ = client.put(key, "1");
@@ -182,7 +182,7 @@ final class PutRules {
 
   @Test
   @TestsRule("PUT-10")
-  @RuleText("each put sets the lease of the key again")
+  @RuleText("each put replaces the lease of the key")
   void putMovesTheKeyToItsLease(Client client) {
     ByteString key = client.key("a");
     long first = client.lease(600);
@@ -220,7 +220,7 @@ final class PutRules {
 
   @Test
   @TestsRule("PUT-12")
-  @RuleText("a put of the current value is a change too")
+  @RuleText("a put of an unchanged value still creates a revision")
   void equalValueIsAChange(Client client) {
     ByteString key = client.key("a");
 

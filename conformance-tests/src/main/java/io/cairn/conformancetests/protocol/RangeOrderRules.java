@@ -57,7 +57,8 @@ final class RangeOrderRules {
   @Test
   @TestsRule("ORDER-1")
   @RuleText(
-      "results are sorted by key, version, creation, change or value, ascending or " + "descending")
+      "results are sorted by key, version, create revision, mod revision or value, ascending or"
+          + " descending")
   void everyOrderIsOffered(Client client) {
     List<KeyValue> stored = scatter(client);
 
@@ -91,7 +92,7 @@ final class RangeOrderRules {
 
   @Test
   @TestsRule("ORDER-3")
-  @RuleText("without an order but with a target, results ascend by the target")
+  @RuleText("with a sort target but no order, results are sorted in ascending order")
   void targetAloneMeansAscending(Client client) {
     List<KeyValue> stored = scatter(client);
 
@@ -104,7 +105,7 @@ final class RangeOrderRules {
   @Test
   @TestsRule("ORDER-4")
   @RuleText(
-      value = "without an order, a limit takes the first keys before the target sorts them",
+      value = "with a sort target but no order, the limit applies before sorting",
       demand = Demand.SHOULD)
   void limitWithoutOrderTakesTheFirstKeys(Client client) {
     List<KeyValue> stored = scatter(client);
@@ -123,7 +124,7 @@ final class RangeOrderRules {
 
   @Test
   @TestsRule("ORDER-5")
-  @RuleText("an unknown order is refused")
+  @RuleText("an unknown sort order is refused")
   void unknownOrderIsRefused(Client client) throws Exception {
     assertRefused(
         Code.INVALID_ARGUMENT,
@@ -133,7 +134,7 @@ final class RangeOrderRules {
 
   @Test
   @TestsRule("ORDER-6")
-  @RuleText("keys_only can sort by the omitted values")
+  @RuleText("a keys_only range can be sorted by value")
   void keysOnlySortsByValue(Client client) {
     List<KeyValue> stored = scatter(client);
     Comparator<KeyValue> byValue = Comparator.comparing(KeyValue::getValue, UNSIGNED);
@@ -152,7 +153,7 @@ final class RangeOrderRules {
 
   @Test
   @TestsRule("ORDER-7")
-  @RuleText("an unknown target is refused")
+  @RuleText("an unknown sort target is refused")
   void unknownTargetIsRefused(Client client) throws Exception {
     assertRefused(
         Code.INVALID_ARGUMENT,

@@ -26,7 +26,7 @@ final class RangeRules {
 
   @Test
   @TestsRule("RANGE-1")
-  @RuleText("without an end, a range is one key")
+  @RuleText("a range without an end selects one key")
   void rangeWithoutEndIsOneKey(Client client) {
     var _ = client.put(client.key("a"), "1");
     var _ = client.put(client.key("ab"), "2");
@@ -58,7 +58,7 @@ final class RangeRules {
 
   @Test
   @TestsRule("RANGE-3")
-  @RuleText("a range end of one zero byte selects all keys from the key on")
+  @RuleText("a range end of one zero byte selects the key and all greater keys")
   void endOfZeroMeansEverythingBehind(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 5);
     keys.forEach(key -> client.put(key, "1"));
@@ -85,7 +85,7 @@ final class RangeRules {
 
   @Test
   @TestsRule("RANGE-5")
-  @RuleText("a limit cuts the result, and more is set if it did")
+  @RuleText("a limit truncates the result, and 'more' reports whether it did")
   void limitCutsAndSetsMore(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 5);
     keys.forEach(key -> client.put(key, "1"));
@@ -146,7 +146,9 @@ final class RangeRules {
 
   @Test
   @TestsRule("RANGE-9")
-  @RuleText("a read at a revision returns its state, and the header has the latest one")
+  @RuleText(
+      "a read at a revision returns the state at that revision, but the header has the latest"
+          + " revision")
   void earlierRevisionIsReadAsItWas(Client client) {
     ByteString key = client.key("a");
     List<Long> revisions = new ArrayList<>();
@@ -228,7 +230,7 @@ final class RangeRules {
 
   @Test
   @TestsRule("RANGE-15")
-  @RuleText("an empty range end counts as none")
+  @RuleText("an empty range end is treated as absent")
   void emptyEndIsNoEnd(Client client) throws Exception {
     ByteString key = client.key("a");
     var _ = client.put(key, "1");

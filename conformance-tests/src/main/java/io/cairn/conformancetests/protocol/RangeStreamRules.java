@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class RangeStreamRules {
   @Test
   @TestsRule("STREAM-1")
-  @RuleText("the messages of a streamed range merge into the range itself")
+  @RuleText("the merged messages of a streamed range equal the Range response")
   void messagesMergeIntoTheRange(Client client) throws Exception {
     List<ByteString> keys = Requests.keys(client.prefix(), 500);
     Bulk.put(client, keys, 100);
@@ -51,7 +51,7 @@ final class RangeStreamRules {
 
   @Test
   @TestsRule("STREAM-3")
-  @RuleText("an empty result or a count is one message")
+  @RuleText("an empty or count-only result is sent as one message")
   void nothingIsOneMessage(Client client) throws Exception {
     RangeRequest.Builder request = Requests.rangeOf(client.prefix());
 
@@ -98,7 +98,7 @@ final class RangeStreamRules {
 
   @Test
   @TestsRule("STREAM-6")
-  @RuleText("a streamed range at an earlier revision returns its state")
+  @RuleText("a streamed range at an earlier revision returns the state at that revision")
   void earlierRevisionIsReadAsItWas(Client client) throws Exception {
     Bulk.put(client, Requests.keys(client.prefix(), 30), 10);
     long then = client.revision();
@@ -117,7 +117,8 @@ final class RangeStreamRules {
   @Test
   @TestsRule("STREAM-7")
   @RuleText(
-      "a streamed range with a sort target and no order is the range, ascending by the target")
+      "a streamed range with a sort target but no order is sorted in ascending order, like a"
+          + " range")
   void targetWithoutOrderSorts(Client client) throws Exception {
     List<ByteString> keys = Requests.keys(client.prefix(), 8);
     for (int i : new int[] {3, 5, 0, 7, 2, 6, 1, 4, 5, 0, 5}) {

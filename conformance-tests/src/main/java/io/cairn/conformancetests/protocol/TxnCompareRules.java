@@ -43,7 +43,9 @@ final class TxnCompareRules {
 
   @Test
   @TestsRule("COMPARE-1")
-  @RuleText("version, creation, change, value and lease compare by =, >, < and !=")
+  @RuleText(
+      "version, create revision, mod revision, value and lease can be compared with =, >, < and"
+          + " !=")
   void everyTargetComparesByEveryResult(Client client) {
     ByteString key = client.key("a");
     long lease = client.lease(600);
@@ -111,7 +113,7 @@ final class TxnCompareRules {
 
   @Test
   @TestsRule("COMPARE-4")
-  @RuleText("no comparison holds for the value of a key that does not exist")
+  @RuleText("every value comparison fails for a key that does not exist")
   void absentKeyHasNoValue(Client client) {
     for (CompareResult result : RESULTS) {
       for (String operand : List.of("", "x")) {
@@ -126,7 +128,7 @@ final class TxnCompareRules {
 
   @Test
   @TestsRule("COMPARE-5")
-  @RuleText("a comparison of a range holds if it holds for every key there")
+  @RuleText("a comparison of a range holds if it holds for every key in the range")
   void rangeComparesEveryKey(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 4);
     keys.forEach(key -> client.put(key, "1"));
@@ -156,7 +158,7 @@ final class TxnCompareRules {
 
   @Test
   @TestsRule("COMPARE-6")
-  @RuleText("nested transactions compare with the state before the whole transaction")
+  @RuleText("comparisons in nested transactions see the state before the outer transaction")
   void nestedTransactionsCompareWhatWasBefore(Client client) {
     ByteString key = client.key("a");
     Compare.Builder absent =
@@ -175,7 +177,9 @@ final class TxnCompareRules {
 
   @Test
   @TestsRule("COMPARE-7")
-  @RuleText(value = "an operand for another target counts as 0", demand = Demand.SHOULD)
+  @RuleText(
+      value = "an operand that does not match the comparison's target is treated as 0",
+      demand = Demand.SHOULD)
   void operandOfAnotherTargetIsZero(Client client) {
     ByteString key = client.key("a");
     var _ = client.put(key, "1");

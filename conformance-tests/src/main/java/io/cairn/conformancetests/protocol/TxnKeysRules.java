@@ -26,7 +26,7 @@ final class TxnKeysRules {
 
   @Test
   @TestsRule("TXN-14")
-  @RuleText("a key must not be put twice, nor put and deleted, in one list")
+  @RuleText("a key must not be put twice, nor put and deleted, in one branch")
   void keyIsWrittenOnce(Client client) throws Exception {
     ByteString key = client.key("m");
     RequestOp around = op(Requests.delete(client.key("a")).setRangeEnd(client.key("z")));
@@ -48,7 +48,7 @@ final class TxnKeysRules {
 
   @Test
   @TestsRule("TXN-15")
-  @RuleText("the rule for keys holds across nested transactions")
+  @RuleText("the duplicate-key check also covers nested transactions")
   void keyIsWrittenOnceAcrossNesting(Client client) throws Exception {
     ByteString key = client.key("m");
     RequestOp nested = op(txn(put(key)));

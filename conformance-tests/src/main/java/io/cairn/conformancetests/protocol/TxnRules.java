@@ -72,7 +72,7 @@ final class TxnRules {
   @Test
   @ExclusiveStore
   @TestsRule("TXN-2")
-  @RuleText("all writes of a transaction have one revision, the next one")
+  @RuleText("all writes of a transaction share the next revision")
   void allWritesHaveOneRevision(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 4);
     var _ = client.put(keys.get(3), "1");
@@ -96,7 +96,7 @@ final class TxnRules {
   @Test
   @ExclusiveStore
   @TestsRule("TXN-3")
-  @RuleText("a transaction that changes nothing takes no revision")
+  @RuleText("a transaction that changes nothing creates no revision")
   void withoutChangeThereIsNoRevision(Client client) {
     var _ = client.put(client.key("a"), "1");
     long before = client.revision();
@@ -166,7 +166,7 @@ final class TxnRules {
 
   @Test
   @TestsRule("TXN-6")
-  @RuleText("inner headers have the new revision from the first change on")
+  @RuleText("the headers of operations have the new revision, starting with the first write")
   void innerHeadersTellTheRevision(Client client) {
     ByteString key = client.key("a");
     long before = client.put(key, "0").getHeader().getRevision();
@@ -200,7 +200,9 @@ final class TxnRules {
 
   @Test
   @TestsRule("TXN-7")
-  @RuleText(value = "inner headers exist, and have only a revision", demand = Demand.SHOULD)
+  @RuleText(
+      value = "the response of each operation has a header with only a revision",
+      demand = Demand.SHOULD)
   void innerHeadersAreBare(Client client) {
     TxnResponse response =
         client.txn(
@@ -219,7 +221,7 @@ final class TxnRules {
 
   @Test
   @TestsRule("TXN-8")
-  @RuleText("a missing key in a comparison or an operation of either branch is refused")
+  @RuleText("an empty key in a comparison or in an operation of either branch is refused")
   void keysAreAskedFor(Client client) throws Exception {
     ByteString none = ByteString.EMPTY;
     List<TxnRequest.Builder> requests =
@@ -242,7 +244,7 @@ final class TxnRules {
 
   @Test
   @TestsRule("TXN-9")
-  @RuleText("128 operations per list are allowed, one more is refused")
+  @RuleText("a branch may have 128 operations, but not 129")
   void operationsAreLimited(Client client) throws Exception {
     TxnRequest.Builder largest = txn();
     TxnRequest.Builder tooLarge = txn();
@@ -293,7 +295,7 @@ final class TxnRules {
 
   @Test
   @TestsRule("TXN-11")
-  @RuleText("operations of the other branch may be impossible")
+  @RuleText("an operation that would fail is ignored if its branch does not run")
   void branchNotTakenIsNotTried(Client client) {
     TxnResponse response =
         client.txn(
@@ -307,7 +309,7 @@ final class TxnRules {
 
   @Test
   @TestsRule("TXN-12")
-  @RuleText("no read sees a part of a transaction")
+  @RuleText("no read sees a partly applied transaction")
   void readersSeeAllOrNothing(Client client) throws Exception {
     int rounds = Level.ofThisRun().pick(100, 2_000);
     List<ByteString> keys = Requests.keys(client.prefix(), 6);

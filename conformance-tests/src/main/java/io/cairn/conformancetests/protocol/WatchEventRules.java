@@ -24,7 +24,8 @@ final class WatchEventRules {
 
   @Test
   @TestsRule("EVENT-1")
-  @RuleText("the event of a put has the stored key-value; that of a deletion only key and revision")
+  @RuleText(
+      "a put event has the stored key-value; a delete event has only the key and the revision")
   void eventsHaveKindAndKeyValue(Client client) {
     Watchers watchers = client.watchers();
     ByteString key = client.key("a");
@@ -205,7 +206,8 @@ final class WatchEventRules {
 
   @Test
   @TestsRule("EVENT-9")
-  @RuleText("a deleted range and a revoked lease are deletions in key order, in one revision")
+  @RuleText(
+      "deleting a range or revoking a lease produces delete events in key order, in one revision")
   void deletionsComeInKeyOrder(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 5);
     long lease = client.lease(600);
@@ -229,7 +231,9 @@ final class WatchEventRules {
   @Test
   @ExclusiveStore
   @TestsRule("EVENT-10")
-  @RuleText("a watcher that starts below the compact revision is cancelled, and gets that revision")
+  @RuleText(
+      "a watcher that starts below the compact revision is cancelled, and is told the compact"
+          + " revision")
   void startBelowTheCompactedRevision(Client client) {
     ByteString key = client.key("a");
     long first = client.put(key, "1").getHeader().getRevision();

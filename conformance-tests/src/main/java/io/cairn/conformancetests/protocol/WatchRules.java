@@ -23,7 +23,9 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-1")
-  @RuleText("watchers are confirmed with ids from 0 up and the revision at which they begin")
+  @RuleText(
+      "the response to a new watcher has its ID, counted from 0, and the revision at which it"
+          + " begins")
   void watchersAreConfirmed(Client client) {
     long before = client.put(client.key("a"), "1").getHeader().getRevision();
     Watchers watchers = client.watchers();
@@ -41,7 +43,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-2")
-  @RuleText("a client may choose an id, which the server then does not assign")
+  @RuleText("a client may choose a watch ID; the server then skips that ID")
   void idMayBeChosen(Client client) {
     Watchers watchers = client.watchers();
 
@@ -53,7 +55,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-3")
-  @RuleText("an id in use is refused, and the stream continues")
+  @RuleText("a watch ID that is in use is refused, and the stream continues")
   void idInUseIsRefused(Client client) {
     Watchers watchers = client.watchers();
     var _ = watchers.begin(Requests.watch(client.key("a")).setWatchId(5));
@@ -83,7 +85,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-5")
-  @RuleText("a negative start is refused as compacted")
+  @RuleText("a negative start revision is refused as compacted")
   void negativeStartIsRefused(Client client) {
     WatchResponse refused =
         client.watchers().create(Requests.watch(client.key("a")).setStartRevision(-1));
@@ -143,7 +145,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-8")
-  @RuleText("requests are confirmed in their order")
+  @RuleText("watch requests are confirmed in the order in which they were sent")
   void requestsAreConfirmedInOrder(Client client) {
     Watchers watchers = client.watchers();
 
@@ -160,7 +162,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-9")
-  @RuleText("of many watchers on one stream each gets what it watches, and nothing else")
+  @RuleText("each of many watchers on one stream gets only the events of its own range")
   void manyWatchersOnOneStream(Client client) {
     Watchers watchers = client.watchers();
     List<ByteString> keys = Requests.keys(client.prefix(), MANY);
@@ -248,7 +250,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-16")
-  @RuleText("a progress notification names no revision below that of an event sent before it")
+  @RuleText("the revision of a progress notification is not below that of any earlier event")
   void progressIsNotBehindEvents(Client client) {
     Watchers watchers = client.watchers();
     for (int i = 0; i < 3; i++) {
@@ -328,7 +330,7 @@ final class WatchRules {
 
   @Test
   @TestsRule("WATCH-15")
-  @RuleText("a watch sees what other members acknowledge")
+  @RuleText("a watch sees writes that other members have acknowledged")
   void watchSeesWhatOtherMembersAcknowledge(Client client) {
     Watchers watchers = client.watchers();
     Client other = client.elsewhere();

@@ -47,7 +47,7 @@ final class WatchStreamRules {
 
   @Test
   @TestsRule("EVENT-14")
-  @RuleText("every watcher gets every change once, in order, whenever it begins")
+  @RuleText("every watcher gets every change once and in order, regardless of when it starts")
   void everyEventArrivesOnce(Client client) throws Exception {
     int writes = Level.ofThisRun().pick(400, 10_000);
     List<Watchers> streams = new ArrayList<>();
@@ -241,7 +241,7 @@ final class WatchStreamRules {
 
   @Test
   @TestsRule("EVENT-19")
-  @RuleText("streams that are not read delay no others, and miss nothing")
+  @RuleText("a stream that is not being read delays no other stream and loses no events")
   void unreadStreamsDelayNoOthers(Client client) {
     List<Watchers> unread = new ArrayList<>();
     for (int i = 0; i < Level.ofThisRun().pick(30, 200); i++) {
@@ -266,7 +266,7 @@ final class WatchStreamRules {
 
   @Test
   @TestsRule("EVENT-20")
-  @RuleText("of overlapping watchers on one stream each gets its own events once, in order")
+  @RuleText("overlapping watchers on one stream each get their events once, in order")
   void overlappingWatchersShareAStream(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 8);
     long first = client.put(keys.getFirst(), "1").getHeader().getRevision();

@@ -157,6 +157,7 @@ final class Runner {
     }
     text.append("\nevery kit:\n");
     COMMON.forEach(line -> text.append("  ").append(line).append('\n'));
-    return text.append("\nexit code: 0 conformant, 1 not, 2 nothing was examined\n").toString();
+    return text.append("\nexit code: 0 conformant, 1 not conformant, 2 nothing was examined\n")
+        .toString();
   }
 }

@@ -55,7 +55,7 @@ public abstract class TlsConformance {
 
   @Nested
   @TestsRule(TlsRules.K1)
-  @DisplayName("K1 opening a role loads its files, or fails and names the cause")
+  @DisplayName("K1 opening a TLS role loads its files, or fails and names the cause")
   class Opening {
     @ParameterizedTest
     @EnumSource(Role.class)
@@ -74,7 +74,8 @@ public abstract class TlsConformance {
 
   @Nested
   @TestsRule(TlsRules.K2)
-  @DisplayName("K2 every connection gets a new engine in the mode of its role")
+  @DisplayName(
+      "K2 every connection gets a new SSLEngine, in client or server mode as its role requires")
   class Engines {
     @ParameterizedTest
     @EnumSource(Role.class)
@@ -92,7 +93,8 @@ public abstract class TlsConformance {
 
   @Nested
   @TestsRule(TlsRules.K3)
-  @DisplayName("K3 clients get h2 or http/1.1 if they offer it, and are accepted if they do not")
+  @DisplayName(
+      "K3 clients get h2 or http/1.1 if they offer it, and are accepted if they offer neither")
   class Protocols {
     @ParameterizedTest
     @EnumSource(names = {"CLIENT_LISTENER", "PEER_LISTENER"})
@@ -180,7 +182,7 @@ public abstract class TlsConformance {
 
   @Nested
   @TestsRule(TlsRules.K5)
-  @DisplayName("K5 slow steps of a handshake are delegated tasks")
+  @DisplayName("K5 slow steps of a handshake run as delegated tasks")
   class Tasks {
     @Test
     void listenerDelegatesWhatTakesLong() throws Exception {

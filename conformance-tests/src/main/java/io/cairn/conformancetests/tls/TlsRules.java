@@ -18,18 +18,21 @@ final class TlsRules {
       new Catalogue(
           "tls",
           List.of(
-              Rule.must(K1, "opening a role loads its files, or fails and names the cause")
+              Rule.must(K1, "opening a TLS role loads its files, or fails and names the cause")
                   .withMistake(
                       "files are read at the first connection, or a library's exception is"
                           + " propagated without the name of the file"),
-              Rule.must(K2, "every connection gets a new engine in the mode of its role")
+              Rule.must(
+                      K2,
+                      "every connection gets a new SSLEngine, in client or server mode as its role"
+                          + " requires")
                   .withMistake(
                       "one engine is used for several connections, or a listener gets"
                           + " one in client mode"),
               Rule.must(
                       K3,
-                      "clients get h2 or http/1.1 if they offer it, and are accepted if they do"
-                          + " not")
+                      "clients get h2 or http/1.1 if they offer it, and are accepted if they"
+                          + " offer neither")
                   .withMistake("clients with other protocols, or without ALPN, are refused"),
               Rule.must(K4, "a handshake succeeds only if the remote certificate is trusted")
                   .withMistake(
@@ -37,18 +40,19 @@ final class TlsRules {
                           + " (setEndpointIdentificationAlgorithm), or client certificates"
                           + " are only asked for, not required")
                   .withUntested("expired and revoked certificates"),
-              Rule.must(K5, "slow steps of a handshake are delegated tasks")
+              Rule.must(K5, "slow steps of a handshake run as delegated tasks")
                   .withMistake(
-                      "a trust manager does its work within wrap or unwrap;"
-                          + " certificates are checked in delegated tasks"),
+                      "the trust manager runs within wrap or unwrap instead of in a delegated"
+                          + " task"),
               Rule.must(K6, "identities come from verified certificates")
                   .withMistake(
                       "names are read from the certificate that was sent, before it"
                           + " was verified"),
               Rule.must(
                       "K7",
-                      "renewed material applies to new connections; invalid material is ignored")
-                  .withUntested("everything: providers are configured in different ways")));
+                      "renewed certificates apply to new connections; invalid ones are ignored")
+                  .withUntested(
+                      "the whole rule, because providers are configured in different ways")));
 
   private TlsRules() {}
 }

@@ -94,8 +94,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
   @Test
   @TestsRule(TransportRules.T1)
   final void aRefusalOfTheStoreReachesTheClient(TestReporter reporter) throws Exception {
-    Remark.CAVEAT.publish(
-        reporter, "only puts and reads of one key were tested, by the fixture's client");
+    Remark.CAVEAT.publish(reporter, "the fixture's client tested only puts and single-key reads");
     store.answerPuts(_ -> CompletableFuture.failedFuture(new StoreException(new Reason.NoSpace())));
 
     assertFails(put(connect(start(transport(), TransportOptions.DEFAULT)), "v"));

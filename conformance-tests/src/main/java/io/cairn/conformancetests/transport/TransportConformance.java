@@ -261,7 +261,7 @@ public abstract class TransportConformance extends TransportSuite {
 
   @Nested
   @TestsRule(TransportRules.T2)
-  @DisplayName("T2 start returns when all addresses are served, or binds none")
+  @DisplayName("T2 start either serves all addresses or binds none")
   class Starting {
     @Test
     void everyAddressIsServedInTheOrderAskedFor() throws Exception {
@@ -278,7 +278,7 @@ public abstract class TransportConformance extends TransportSuite {
 
   @Nested
   @TestsRule(TransportRules.T3)
-  @DisplayName("T3 drain lets calls finish and ends watches, stop ends everything")
+  @DisplayName("T3 drain lets calls finish and ends watches; stop ends all calls")
   class Ending {
     @Test
     void runningCallsFinishWhileItDrains() throws Exception {
@@ -350,7 +350,7 @@ public abstract class TransportConformance extends TransportSuite {
 
   @Nested
   @TestsRule(TransportRules.T4)
-  @DisplayName("T4 a malformed request ends at most its own connection")
+  @DisplayName("T4 a malformed request affects no other connection")
   class Hostility {
     @ParameterizedTest(name = "-Dcairn.seed={0}")
     @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")

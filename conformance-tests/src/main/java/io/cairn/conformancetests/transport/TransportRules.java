@@ -27,8 +27,8 @@ final class TransportRules {
                       "a field is dropped or gets a default although it was not set, or "
                           + "the transport rejects a request that the store should decide")
                   .withUntested(
-                      "leases, members, maintenance, authentication: the protocol kit tests them on"
-                          + " a whole server"),
+                      "leases, members, maintenance and authentication, which the protocol kit"
+                          + " tests on a whole server"),
               Rule.must(
                       T2,
                       "start returns when every address is bound and served; if one cannot be bound"
@@ -42,19 +42,21 @@ final class TransportRules {
                           + " ends everything and releases the addresses")
                   .withMistake(
                       "drain ends calls that still run, or stop leaves an address" + " bound"),
-              Rule.must(T4, "a malformed or hostile request ends at most its own connection")
+              Rule.must(T4, "a malformed or hostile request affects no other connection")
                   .withMistake(
-                      "an exception while a message is decoded ends more than its"
-                          + " call, or the thread of other connections")
+                      "a decoding exception affects other calls, or kills the thread that serves"
+                          + " other connections")
                   .withUntested("floods: many connections, many streams, slow readers"),
               Rule.must(P1, "a descriptor is constant and names the plugin's kind")
                   .withMistake(
                       "the descriptor depends on something that changes, or its kind"
                           + " is not TRANSPORT"),
-              Rule.must(P2, "a descriptor carries the version that the plugin's compiler saw")
+              Rule.must(
+                      P2,
+                      "a descriptor contains the SPI version that the plugin was compiled against")
                   .withMistake(
                       "the version is written as a number; use" + " PluginDescriptor.SPI_VERSION"),
-              Rule.must(P4, "a name is lower-case letters, digits and hyphens")
+              Rule.must(P4, "a name consists of lower-case letters, digits and hyphens")
                   .withMistake("the name has capital letters, underscores or spaces")));
 
   private TransportRules() {}

@@ -104,12 +104,13 @@ final class Election {
       done.completeExceptionally(
           new ConsensusException(
               Kind.TRANSFER_REFUSED,
-              "only a leader transfers leadership, to a voter, one transfer at a time"));
+              "leadership can be transferred only from the leader to a voter, and only one"
+                  + " transfer may run at a time"));
     } else if (to == self) {
       done.complete(null);
     } else if (attendance.silentNanos(to) > electionNanos) {
       done.completeExceptionally(
-          new ConsensusException(Kind.TIMED_OUT, "the target does not reach the database"));
+          new ConsensusException(Kind.TIMED_OUT, "the target member cannot reach the database"));
     } else {
       transfer = new Transfer(to, status.leadership().term(), nowNanos + 2 * electionNanos, done);
       transferIndex = 0;
@@ -132,7 +133,7 @@ final class Election {
       transfer = null;
       wanted.done.complete(null);
     } else if (nowNanos - wanted.deadlineNanos >= 0) {
-      failTransfer(Kind.TIMED_OUT, "the target did not take over in time");
+      failTransfer(Kind.TIMED_OUT, "the target member did not take over in time");
     }
   }
 

@@ -280,8 +280,9 @@ final class ExchangeLoop {
       case ACCEPTED -> accept(response, hadAppend);
       case OTHER_CLUSTER ->
           failed(
-              "the journal belongs to cluster %x, but this member's data directory belongs to cluster %x; name the right database and schema, or start with an empty data directory"
-                  .formatted(response.head().cluster(), options.clusterId()));
+              ("the journal belongs to cluster %x, but this member's data directory belongs to"
+                  + " cluster %x; specify the right database and schema, or start with an empty"
+                  + " data directory").formatted(response.head().cluster(), options.clusterId()));
       case LOST -> throw fail(lineage.lost());
       case FENCED ->
           throw fail(

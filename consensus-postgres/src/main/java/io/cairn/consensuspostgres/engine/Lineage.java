@@ -60,7 +60,8 @@ final class Lineage {
       record(new EpochFile(head.epoch(), 0));
       epoch = head.epoch();
     }
-    InvariantViolation.check(head.index() >= seen, "an accepted head never goes back");
+    InvariantViolation.check(
+        head.index() >= seen, "the accepted head of the journal never moves backwards");
     seen = head.index();
   }
 

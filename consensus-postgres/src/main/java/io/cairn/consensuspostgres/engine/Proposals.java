@@ -63,7 +63,7 @@ final class Proposals {
 
   /** Makes the next batch of waiting proposals, for the exchange {@code sequence}. */
   Request.Append send(long sequence) {
-    InvariantViolation.check(!isInDoubt(), "one batch is in doubt at a time");
+    InvariantViolation.check(!isInDoubt(), "at most one batch has an unknown outcome");
     inDoubt = new ArrayList<>();
     doubtfulSequence = sequence;
     List<Entry> entries = new ArrayList<>();

@@ -107,7 +107,9 @@ final class Snapshots {
       return;
     }
     AppliedPoint point = into.complete();
-    InvariantViolation.check(point.index() == snapshot.index(), "a snapshot has its stored index");
+    InvariantViolation.check(
+        point.index() == snapshot.index(),
+        "a loaded snapshot has the index that was stored with it");
     sink = null;
     applier.install(into, point, () -> done.complete(point));
   }

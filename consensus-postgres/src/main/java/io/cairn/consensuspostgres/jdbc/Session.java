@@ -143,7 +143,7 @@ final class Session {
     Connection opened =
         ScopedValue.where(TrackedSockets.OWNER, this::track)
             .call(() -> new Driver().connect(database.url().jdbcUrl(address), properties));
-    return Objects.requireNonNull(opened, "the driver accepts the URLs that are built for it");
+    return Objects.requireNonNull(opened, "the JDBC driver accepts the generated URL");
   }
 
   private void track(Socket opened) {
@@ -166,8 +166,8 @@ final class Session {
   private String describe(Exception failure) {
     String why =
         timedOut
-            ? "the server did not respond in time; it may be unreachable, or wait for a synchronous"
-                + " standby"
+            ? "the server did not respond in time; it may be unreachable, or be waiting for a"
+                + " synchronous standby"
             : failure instanceof SQLException error
                 ? SqlErrors.describe(error)
                 : failure.getMessage();
@@ -233,7 +233,8 @@ final class Session {
     for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
       if (!"00000".equals(warning.getSQLState())) {
         throw new JournalException(
-            "the server did not confirm the commit without a warning: " + warning.getMessage());
+            "the commit is not confirmed, because the server sent a warning: "
+                + warning.getMessage());
       }
     }
   }

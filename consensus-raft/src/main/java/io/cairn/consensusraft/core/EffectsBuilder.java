@@ -33,7 +33,7 @@ final class EffectsBuilder {
   }
 
   void apply(Entry entry) {
-    InvariantViolation.check(!entry.isStored(), "entries are applied with their content");
+    InvariantViolation.check(!entry.isStored(), "an entry is loaded before it is applied");
     apply.add(entry);
   }
 

@@ -40,7 +40,7 @@ public final class RaftCore {
    */
   public static RaftCore start(Recovered recovered, Settings settings, Rng rng) {
     InvariantViolation.check(
-        recovered.cut() <= recovered.applied(), "the log reaches back to the applied index");
+        recovered.cut() <= recovered.applied(), "the log contains all entries after the applied index");
     Log log = new Log(recovered.applied(), recovered.appliedTerm(), recovered.cut());
     recovered.entries().forEach(log::append);
     log.allPersisted();
@@ -250,7 +250,7 @@ public final class RaftCore {
 
   private void applied(long index) {
     InvariantViolation.check(
-        index <= state.handedOut, "only entries that were handed out are applied");
+        index <= state.handedOut, "only entries that the core has released for applying are applied");
     for (long i = state.applied + 1; i <= index; i++) {
       state.applyingBytes -= state.log.entry(i).weight();
     }

@@ -115,7 +115,7 @@ final class ConfigFileTest {
         .containsExactly(
             warning("data-dri", "unknown key", "; did you mean 'data-dir'?"),
             warning("proxy", "unknown key", ""),
-            warning("raft-read-timeout", "key", "; only a flag can set it"));
+            warning("raft-read-timeout", "key", "; set it with a command-line flag"));
   }
 
   private static Tuple warning(String key, String what, String why) {

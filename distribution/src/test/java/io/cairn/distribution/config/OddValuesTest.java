@@ -138,7 +138,7 @@ final class OddValuesTest {
         .containsExactly(
             new Configuration.Notice(
                 true,
-                "--memory-budget is too small for a member, which uses 256M",
+                "--memory-budget is below the minimum, so the member uses 256M",
                 "memory-budget",
                 "100M"));
     assertThatThrownBy(() -> resolve("--memory-budget=-1G"))

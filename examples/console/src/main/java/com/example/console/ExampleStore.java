@@ -24,7 +24,7 @@ public final class ExampleStore implements AutoCloseable {
   /** Runs until the reader presses Enter. */
   public static void main(String[] arguments) throws StartException, IOException {
     try (ExampleStore store = open(Path.of("example.data"))) {
-      IO.println("Open " + store.console() + " in a browser. Enter ends the store.");
+      IO.println("Open " + store.console() + " in a browser. Press Enter to stop the store.");
       var _ = System.in.read();
     }
   }

@@ -99,7 +99,8 @@ final class ToyEngine implements StorageEngine {
 
   private void requireOpen() {
     if (!file.lock().isHeld()) {
-      throw new StorageException.Refused("closed, perhaps by a commit or barrier that failed");
+      throw new StorageException.Refused(
+          "the engine is closed, perhaps after a failed commit or barrier");
     }
   }
 }

@@ -55,7 +55,8 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
         entries.put(new Place(table, read(in)), read(in));
       }
     } catch (EOFException | ZipException e) { // S8
-      throw new StorageException.Damaged("'" + content + "' is not what was written", e);
+      throw new StorageException.Damaged(
+          "'" + content + "' is damaged: its content differs from what was written", e);
     } catch (NoSuchFileException e) {
       return entries;
     } catch (IOException e) {

@@ -228,7 +228,7 @@ public final class ReplicatedState implements StateMachine {
       InvariantViolation.check(
           point.appliedIndex() > appliedIndex,
           "an installed snapshot is newer than the applied state");
-      InvariantViolation.check(mutations.isEmpty(), "every change is submitted with its entry");
+      InvariantViolation.check(mutations.isEmpty(), "no changes are pending when a snapshot is installed");
       registries.replaceWith(received.registries());
       try (StorageView view = received.store().engine().view()) {
         registries.access().load(view);

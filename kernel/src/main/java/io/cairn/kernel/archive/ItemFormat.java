@@ -79,7 +79,7 @@ public final class ItemFormat {
           new Item.Reached(new Point(in.varint(), in.varint()), in.varint(), in.varint());
       case SNAPSHOT_PART -> new Item.SnapshotPart(in.bytes());
       case RECORD_PARTS -> new Item.RecordParts(count(in));
-      default -> throw in.malformed("an item is of an unknown kind");
+      default -> throw in.malformed("an item has an unknown type");
     };
   }
 

@@ -80,14 +80,15 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
           new Problem(
               Severity.WARNING,
               "The leader cannot update the archive.",
-              "Look for 'cannot update the archive' in its log, which names the cause."));
+              "Search the leader's log for 'cannot update the archive' to find the cause."));
     }
     return leading && lagMillis() > HEALTHY_LAG_MILLIS_MAX
         ? List.of(
             new Problem(
                 Severity.WARNING,
                 "The last " + lagMillis() / 1000 + " seconds cannot be restored from the archive.",
-                "If the leader is not uploading a base, check the throughput of the object store."))
+                "If the leader is not uploading a base snapshot, check the throughput of the"
+                    + " object store."))
         : List.of();
   }
 

@@ -148,7 +148,7 @@ final class BaseKeeper {
       return Optional.of("the newest base cannot be read with the current key");
     }
     if (chain.cost > Math.max(Scale.bytes(COST_MIN), 2 * base.bytes())) {
-      return Optional.of("the deltas have outgrown the newest base");
+      return Optional.of("the deltas are larger than the newest base");
     }
     long ageMillisMax =
         options.retentionMillis() == 0

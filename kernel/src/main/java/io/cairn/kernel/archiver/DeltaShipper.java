@@ -125,8 +125,8 @@ final class DeltaShipper {
           .context()
           .log()
           .warn(
-              "the archive has a gap, because this member no longer has the changes between two"
-                  + " revisions",
+              "the archive has a gap, because some revisions were compacted before this member"
+                  + " could upload them",
               field("after-revision", last.to().revision()),
               field("before-revision", next.to().revision()));
     }

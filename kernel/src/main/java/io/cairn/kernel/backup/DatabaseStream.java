@@ -92,7 +92,8 @@ public final class DatabaseStream implements BackupStream {
       sent += chunk.length();
       result.complete(new Chunk(writer.fileBytes() - sent, chunk, false));
     } else if (writer.isFinished()) {
-      InvariantViolation.check(sent == writer.fileBytes(), "a backup has the announced length");
+      InvariantViolation.check(
+          sent == writer.fileBytes(), "the length of a backup equals the announced length");
       end();
       log.info("successfully sent database snapshot to client", field("total-bytes", sent));
       result.complete(new Chunk(0, chunks.digest(), true));

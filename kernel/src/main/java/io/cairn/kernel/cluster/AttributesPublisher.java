@@ -122,8 +122,8 @@ public final class AttributesPublisher {
     }
     return knowsCluster.getAsBoolean()
         ? "no majority of the voting members accepted it in time; retrying"
-        : "this member does not know its cluster, and no leader has contacted it; retrying. If the"
-            + " cluster does not have it, start it with an empty data directory";
+        : "this member has no cluster configuration, and no leader has contacted it; retrying."
+            + " If it is not in the member list, restart it with an empty data directory";
   }
 
   /** Whether retrying is useless. A removed member is stopped by {@link RemovalDetector}. */

@@ -115,7 +115,7 @@ public final class MemberRegistry {
         } else {
           InvariantViolation.check(
               key.length() == ID_KEY_LENGTH,
-              "a key of the member table consists of a kind and an ID");
+              "a key of the member table must consist of a kind and an ID");
           long id = key.asByteBuffer().getLong(1);
           switch (key.byteAt(0)) {
             case MEMBER -> members.add(MemberFormat.decode(id, cursor.value()));

@@ -113,7 +113,7 @@ final class SelfRegistration {
       context
           .log()
           .warn(
-              "this member waits to register, because a running member has its peer URL or the"
+              "this member cannot register yet, because a running member has its peer URL or the"
                   + " cluster is full; give each member its own --initial-advertise-peer-urls",
               field("remote-peer-id", MemberIds.text(rival.id())),
               field("remote-peer-urls", rival.peerUrls()));

@@ -99,7 +99,7 @@ public final class EngineSwap {
    * durable content equals that of the current one.
    */
   public void complete(String backend) throws IOException {
-    InvariantViolation.check(next != NONE, "a swap has begun before it is completed");
+    InvariantViolation.check(next != NONE, "an engine swap is started before it is completed");
     // The engine has synced its own files; this sync is a cheap precaution.
     disk.syncDirectory(EngineListing.directory(next));
     EngineListing.Current exchanged = new EngineListing.Current(next, backend);

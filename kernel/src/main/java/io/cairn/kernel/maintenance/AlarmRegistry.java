@@ -62,7 +62,7 @@ public final class AlarmRegistry {
         ByteBuffer key = cursor.key().asByteBuffer();
         InvariantViolation.check(
             key.remaining() == 1 + Long.BYTES,
-            "a key of the alarm table consists of a kind and an ID");
+            "a key of the alarm table must consist of a kind and an ID");
         alarms.add(new Alarm(key.getLong(1), kind(key.get(0))));
       }
     }

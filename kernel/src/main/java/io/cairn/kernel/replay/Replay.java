@@ -129,7 +129,7 @@ final class Replay {
     StoredNumbers numbers = reader.finish(this::apply);
     require(
         new Point(numbers.appliedIndex(), numbers.revision()).equals(entered),
-        "the snapshot is not of the point in its name");
+        "the snapshot does not match the position in its object name");
     compactRevision = numbers.compactRevision();
     leaveSegment();
     return false;
@@ -139,7 +139,7 @@ final class Replay {
     Segment segment = segment();
     if (!(ItemStream.first(timeline, segment.name()) instanceof Item.RecordParts(int count))
         || count > segment.parts()) {
-      throw new IllegalArgumentException("it does not describe a base");
+      throw new IllegalArgumentException("the object does not describe a base");
     }
     return new SnapshotReader(parts(0, count), parts(count, segment.parts()));
   }
@@ -151,7 +151,8 @@ final class Replay {
         switch (items.next()) {
           case null -> null;
           case Item.SnapshotPart(Bytes part) -> part;
-          case Item _ -> throw new IllegalArgumentException("a base has an item of a delta");
+          case Item _ ->
+              throw new IllegalArgumentException("a base contains an item that belongs in a delta");
         };
   }
 
@@ -170,7 +171,7 @@ final class Replay {
         case Item.Reached reached -> reach(reached);
         case Item.Previous _ -> {}
         case Item.SnapshotPart _, Item.RecordParts _ ->
-            throw new IllegalArgumentException("a delta has an item of a base");
+            throw new IllegalArgumentException("a delta contains an item that belongs in a base");
       }
     }
     return false;
@@ -179,7 +180,7 @@ final class Replay {
   private Item nextItem() throws IOException {
     Item item = deltaItems.next();
     if (item == null) {
-      throw new IllegalArgumentException("the delta ends before the point in its name");
+      throw new IllegalArgumentException("the delta ends before the position in its object name");
     }
     return item;
   }
@@ -204,7 +205,7 @@ final class Replay {
       return;
     }
     if (point.index() > entered.index()) {
-      require(point.revision() == revision, "its records do not lead to its revision");
+      require(point.revision() == revision, "its records do not end at its revision");
       pendingRows.forEach(this::apply);
       compactRevision = reached.compactRevision();
       millis = reached.millis();
@@ -229,7 +230,7 @@ final class Replay {
    * none.
    */
   private void end(Item.Reached next) {
-    require(revision == chain.end().revision(), "its records do not lead to its revision");
+    require(revision == chain.end().revision(), "its records do not end at its revision");
     millis = millis < 0 ? next.millis() : millis;
     ended = true;
   }

@@ -49,8 +49,8 @@ final class BackupUsers {
         // Bytes that are not UTF-8 become U+FFFD. One user must not get the rights of another.
         if (mutation instanceof Mutation.Put put && !keys.add(put.key())) {
           throw new IllegalArgumentException(
-              "its name differs from another only in bytes that are not UTF-8; delete one of them"
-                  + " in etcd");
+              "two names differ only in bytes that are not valid UTF-8; delete one of them in"
+                  + " etcd");
         }
         rows.add(mutation);
       } catch (IllegalArgumentException e) {

@@ -224,7 +224,7 @@ public final class Restoration {
     if (mutation instanceof Mutation.Put put) {
       return put;
     }
-    throw new InvariantViolation("a restored store has no keys to delete");
+    throw new InvariantViolation("a restore deletes no keys");
   }
 
   /** The result of applying the entries that add the founders. */

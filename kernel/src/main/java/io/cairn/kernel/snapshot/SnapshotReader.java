@@ -62,7 +62,7 @@ public final class SnapshotReader {
     WireCursor begin = PartFormat.open(require(recordParts.next()));
     if (begin.varint() != PartFormat.BEGIN
         || PartFormat.Begin.decode(begin).resumeAfter() != null) {
-      throw begin.malformed("the snapshot lacks its beginning");
+      throw begin.malformed("the first part of the snapshot is missing");
     }
     nextLaterPart();
     nextSurvivor();
@@ -135,8 +135,8 @@ public final class SnapshotReader {
     PartFormat.End end = PartFormat.End.decode(later);
     if (check.count() != end.count() || check.hash() != end.hash()) {
       throw new IllegalArgumentException(
-          "the snapshot has %d records with hash %x, but its member had %d with hash %x"
-              .formatted(check.count(), check.hash(), end.count(), end.hash()));
+          ("the snapshot has %d records with hash %x, but the member that wrote it had %d with"
+              + " hash %x").formatted(check.count(), check.hash(), end.count(), end.hash()));
     }
     return end.numbers();
   }

@@ -74,6 +74,6 @@ public final class PublishedEngine implements StorageEngine {
 
   @Override
   public void close() {
-    throw new InvariantViolation("a published engine cannot be closed separately from its store");
+    throw new InvariantViolation("a published engine must be closed through its store");
   }
 }

@@ -73,7 +73,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
     assertThat(lines)
         .singleElement()
         .asString()
-        .contains("does not know its cluster", "start it with an empty data directory");
+        .contains("has no cluster configuration", "start it with an empty data directory");
   }
 
   @Test

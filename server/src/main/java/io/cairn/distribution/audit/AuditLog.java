@@ -163,9 +163,8 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     }
     if (dropped > 0) {
       log.warn(
-          "dropped audit records because too many arrived, beginning with those of refused"
-              + " requests; look for a client that floods the member, or record fewer key "
-              + "prefixes",
+          "the audit queue is full, so records were dropped (those of refused requests first);"
+              + " look for a client that floods the member, or record fewer key prefixes",
           field("dropped", dropped));
     }
   }

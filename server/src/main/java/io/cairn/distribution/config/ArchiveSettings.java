@@ -54,12 +54,12 @@ public final class ArchiveSettings {
             KEY_FILE,
             Option.Type.TEXT,
             "",
-            "File of keys, one per line; the first encrypts the archive.")
+            "File of encryption keys, one per line; the first is used for writing.")
         .add(
             RETENTION,
             Option.Type.DURATION,
             "72h",
-            "How long revisions stay restorable; 0 for ever.");
+            "How long revisions stay restorable; 0 keeps them forever.");
   }
 
   /** The options that tools read from the environment too. */
@@ -158,7 +158,8 @@ public final class ArchiveSettings {
         || url.getRawQuery() != null
         || url.getRawFragment() != null) {
       throw invalidUrl(
-          "must not contain credentials, '?' or '#', for which archive plugins have options");
+          "must not contain credentials, '?' or '#'; use the options of the archive plugin"
+              + " instead");
     }
     if (url.getScheme().equals(FILE) && url.getRawAuthority() != null) {
       throw invalidUrl("needs an absolute path after 'file://'");

@@ -39,9 +39,9 @@ final class CompactionOptions {
         long revisions = retention(1);
         if (revisions > 0 && !isNumber()) {
           values.warn(
-              ("--auto-compaction-mode=revision reads a duration as its number of "
-                      + "nanoseconds, and keeps %d revisions; specify a number, or use the mode "
-                      + "'periodic'")
+              ("--auto-compaction-mode=revision converts a duration to nanoseconds and"
+                      + " therefore keeps %d revisions; specify a number, or use the mode"
+                      + " 'periodic'")
                   .formatted(revisions),
               RETENTION,
               values.text(RETENTION));

@@ -145,7 +145,7 @@ final class ConfigFile {
     } else if (option == null) {
       unknown(key);
     } else if (FLAGS_ONLY.contains(key)) {
-      ignored(key, "key in the configuration file has no effect; only a flag can set it");
+      ignored(key, "key in the configuration file has no effect; set it with a command-line flag");
     } else {
       put(option, value);
     }

@@ -372,7 +372,7 @@ final class ConfigResolver {
   private long atLeast(long least, long bytes) {
     if (bytes < least) {
       values.warn(
-          "--memory-budget is too small for a member, which uses " + (least >> 20) + "M",
+          "--memory-budget is below the minimum, so the member uses " + (least >> 20) + "M",
           "memory-budget",
           values.text("memory-budget"));
     }

@@ -52,8 +52,16 @@ final class DiscoveryOptions {
         .add("discovery-srv-name", TEXT, "", "Suffix of the service name in the SRV records.")
         .add("discovery-dial-timeout", DURATION, "2s", "Dial timeout.")
         .add("discovery-request-timeout", DURATION, "5s", "Request timeout.")
-        .add("discovery-keepalive-time", DURATION, "2s", "Time between pings.")
-        .add("discovery-keepalive-timeout", DURATION, "6s", "Timeout of a ping.")
+        .add(
+            "discovery-keepalive-time",
+            DURATION,
+            "2s",
+            "Time between pings to the discovery service.")
+        .add(
+            "discovery-keepalive-timeout",
+            DURATION,
+            "6s",
+            "Timeout of a ping to the discovery service.")
         .add("discovery-insecure-transport", BOOL, "true", "Connect without TLS.")
         .add(
             "discovery-insecure-skip-tls-verify",
@@ -65,7 +73,11 @@ final class DiscoveryOptions {
         .add("discovery-cacert", TEXT, "", "Trusted CAs.")
         .add("discovery-user", TEXT, "", "User, or user:password.")
         .add("discovery-password", TEXT, "", "Password of the user.")
-        .add("discovery-fallback", TEXT, "exit", "Action after a failure; only 'exit'.");
+        .add(
+            "discovery-fallback",
+            TEXT,
+            "exit",
+            "Action if discovery fails; only 'exit' is supported.");
   }
 
   /**

@@ -22,7 +22,8 @@ final class ServiceOptions {
 
   private static OptionSection monitoring() {
     return new OptionSection("Profiling and Monitoring")
-        .addIgnored("enable-pprof", BOOL, "false", NO_PPROF, "Profiles of the process over HTTP.")
+        .addIgnored(
+            "enable-pprof", BOOL, "false", NO_PPROF, "Serve profiles of the process over HTTP.")
         .add("metrics", TEXT, "basic", "Level of detail: 'basic' or 'extensive'.");
   }
 

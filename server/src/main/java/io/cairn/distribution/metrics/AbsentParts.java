@@ -14,7 +14,8 @@ import java.util.List;
  */
 @ThreadSafe
 final class AbsentParts implements MetricSource {
-  private static final String HELP = "Belongs to a part of etcd that this server does not have.";
+  private static final String HELP =
+      "Not applicable to Cairn; exported for compatibility with etcd.";
 
   private static final List<String> COUNTERS =
       List.of(

@@ -106,12 +106,12 @@ final class ProcessMetrics implements MetricSource {
     sink.gauge("etcd_server_go_version", "Always 1; the label holds the Java version.")
         .add(1, "server_go_version", "java" + Runtime.version());
     Runtime runtime = Runtime.getRuntime();
-    sink.gauge("jvm_memory_used_bytes", "Used bytes of the JVM's heap.")
+    sink.gauge("jvm_memory_used_bytes", "Bytes in use on the JVM heap.")
         .add(runtime.totalMemory() - runtime.freeMemory(), "area", "heap");
     sink.gauge("jvm_memory_max_bytes", "Size that the JVM's heap may reach.")
         .add(runtime.maxMemory(), "area", "heap");
     MetricSink.Values collections =
-        sink.counter("cairn_gc_collections_total", "Collections of each garbage collector.");
+        sink.counter("cairn_gc_collections_total", "Garbage collections, by collector.");
     MetricSink.Values seconds =
         sink.counter("cairn_gc_seconds_total", "Time spent in each garbage collector.");
     for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {

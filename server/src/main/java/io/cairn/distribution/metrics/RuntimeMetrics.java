@@ -44,7 +44,11 @@ final class RuntimeMetrics implements MetricSource {
       count += collector.getCollectionCount();
     }
     sink.summary("go_gc_duration_seconds", "Time spent in garbage collections.", seconds, count);
-    gauge(sink, "go_gc_gogc_percent", "The target of Go's collector; the JVM has none.", 0);
+    gauge(
+        sink,
+        "go_gc_gogc_percent",
+        "The heap target of Go's garbage collector; not applicable to the JVM.",
+        0);
     gauge(
         sink,
         "go_gc_gomemlimit_bytes",
@@ -77,7 +81,7 @@ final class RuntimeMetrics implements MetricSource {
     gauge(
         sink,
         "go_memstats_heap_released_bytes",
-        "Bytes that the heap may still grow by.",
+        "Bytes by which the heap can still grow.",
         runtime.maxMemory() - heap.getCommitted());
     gauge(sink, "go_memstats_next_gc_bytes", "Size that the heap may reach.", runtime.maxMemory());
     gauge(

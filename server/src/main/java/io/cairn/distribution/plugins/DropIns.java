@@ -48,7 +48,7 @@ public final class DropIns implements ExtensionPlugin {
   @Override
   public List<Option> options() {
     return List.of(
-        Option.text(OPTION, "Directory of the jars; if empty, 'plugins' in the installation."));
+        Option.text(OPTION, "Directory of plugin jars; if empty, 'plugins' in the installation."));
   }
 
   @Override

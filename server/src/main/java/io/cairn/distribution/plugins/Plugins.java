@@ -43,8 +43,8 @@ public final class Plugins {
       }
       if (first.kind() == second.kind() && SINGLE.contains(first.kind())) {
         throw new PluginException(
-            "%s and %s have the kind %s, of which a server runs only one; remove one of them"
-                .formatted(second, first, first.kind()));
+            ("%s and %s both have the kind %s, but a server runs only one plugin of that kind;"
+                + " remove one of them").formatted(second, first, first.kind()));
       }
     }
   }

@@ -48,7 +48,7 @@ public final class Checks {
         searchSteps == 0 ? List.of() : SearchCheck.run(history.operations(), searchSteps);
     for (SearchCheck.Component component : components) {
       if (component.verdict() == SearchCheck.Verdict.VIOLATION) {
-        String what = "no order explains the operations on " + component.keys();
+        String what = "no linearization exists for the operations on " + component.keys();
         // The ordered check uses more information: the search must find an order for every history
         // that it accepts.
         violations.add(

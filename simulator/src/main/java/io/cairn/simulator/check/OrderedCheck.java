@@ -302,7 +302,7 @@ public final class OrderedCheck {
         return;
       }
     }
-    violated("P1", "answered without permission: " + operation);
+    violated("P1", "served without permission: " + operation);
   }
 
   /** Records when each revision was first returned and each compaction first acknowledged. */

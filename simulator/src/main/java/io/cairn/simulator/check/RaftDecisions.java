@@ -204,8 +204,8 @@ public final class RaftDecisions {
             || appended.stream().anyMatch(entry -> entry.kind() == EntryKind.CONFIGURATION))) {
       violated(
           "D4",
-          "member %d answers a read or changes the membership before it has committed entry %d, the first of its term %d"
-              .formatted(self, process.firstOfTerm, role.term()));
+          ("member %d serves a read or changes the membership before it has committed entry %d,"
+              + " the first of its term %d").formatted(self, process.firstOfTerm, role.term()));
     }
   }
 
@@ -238,8 +238,8 @@ public final class RaftDecisions {
         .noneMatch(led -> led.getValue() > start.step() && isQuorum(led.getKey(), confirmed))) {
       violated(
           "D5",
-          "member %d answers a read in term %d, but no quorum has sent a message since the read started"
-              .formatted(member, term));
+          ("member %d serves a read in term %d, but no quorum has sent a message since the read"
+              + " started").formatted(member, term));
     }
   }
 

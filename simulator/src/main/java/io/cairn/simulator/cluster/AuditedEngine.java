@@ -120,7 +120,12 @@ final class AuditedEngine implements ForwardingEngine {
     Long compactRevision = numbers.get(Tables.COMPACTION_FLOOR);
     if (term == null || stored == null || compactRevision == null) {
       throw new InvariantFailure(
-          "O4", member + " commits applied index " + applied + " alone: " + numbers);
+          "O4",
+          member
+              + " commits applied index "
+              + applied
+              + " without its term and revisions: "
+              + numbers);
     }
     invariants.stores(member, applied, term, stored, compactRevision);
     for (Mutation mutation : batch) {

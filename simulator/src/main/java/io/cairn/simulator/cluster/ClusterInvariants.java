@@ -77,7 +77,7 @@ public final class ClusterInvariants {
     queue.fold(entry.index() * 31 + entry.term());
     if (!member.log().keeps(entry.index(), entry.term())) {
       check(
-          !change, "O3", () -> member + " applies change " + entry.index() + ", which it may lose");
+          !change, "O3", () -> member + " applies change " + entry.index() + ", which is not yet durable");
       coverageCounters.count("entries applied before they are logged");
     }
     if (entry.index() > log.size()) {

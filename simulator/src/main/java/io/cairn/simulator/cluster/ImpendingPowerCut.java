@@ -40,7 +40,7 @@ final class ImpendingPowerCut {
         () -> {
           happened = true;
           cutOff.run();
-          queue.after(0, member + " is cleared away", clearAway);
+          queue.after(0, member + " is cleaned up", clearAway);
         });
     cancelTimer();
     atLast = queue.after(PATIENCE_NANOS, member + " loses power", otherwise);

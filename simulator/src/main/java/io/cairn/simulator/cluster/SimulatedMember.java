@@ -411,7 +411,7 @@ public final class SimulatedMember {
     MemberLife ended = life;
     queue.after(
         0,
-        name + " is cleared away",
+        name + " is cleaned up",
         () -> {
           if (life == ended) {
             crash(false);
@@ -426,7 +426,7 @@ public final class SimulatedMember {
   private void loseWitnesses() {
     for (SimulatedMember witness : cluster.witnesses(this, directory.bootOfCopy())) {
       if (witness.isUp()) {
-        cluster.reached().count("witnesses of an older copy that died");
+        cluster.reached().count("crashes of members that had detected an older copy");
         witness.crash(false);
       }
     }

@@ -228,7 +228,7 @@ final class CoreInvariants {
   void sent(CoreMember member, Message message) {
     switch (message) {
       case Message.AppendRejected _ -> reach("append rejected");
-      case Message.StaleTerm _ -> reach("old leader told");
+      case Message.StaleTerm _ -> reach("stale leader notified");
       case Message.TimeoutNow _ -> reach("leadership handed over");
       default -> {}
     }
@@ -246,12 +246,12 @@ final class CoreInvariants {
       check(
           member.diskLog.containsKey(accepted.match())
               || accepted.match() <= Math.max(member.diskCut, member.engine.index()),
-          () -> "I14 n" + member.id + " acknowledges " + accepted.match() + ", which it may lose");
+          () -> "I14 n" + member.id + " acknowledges " + accepted.match() + ", which is not yet durable");
     }
     if (message instanceof Message.VoteRequest request && !request.pre()) {
       check(
           member.diskState.term() >= request.header().term(),
-          () -> "O1 n" + member.id + " campaigns in a term that it may forget");
+          () -> "O1 n" + member.id + " campaigns in a term that is not yet durable");
     }
   }
 

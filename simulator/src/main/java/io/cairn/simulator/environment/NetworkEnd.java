@@ -363,7 +363,7 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   private static void fail(CompletableFuture<Bytes> answer, long other) {
-    answer.completeExceptionally(new TimeoutException("no answer from member " + other));
+    answer.completeExceptionally(new TimeoutException("no response from member " + other));
   }
 
   @Override

@@ -29,7 +29,7 @@ final class Words {
   String next() {
     String word = words.poll();
     if (word == null) {
-      throw malformed("a word is missing");
+      throw malformed("the line ends too early");
     }
     return word;
   }

@@ -197,7 +197,7 @@ public final class LoadClient {
         new InvariantFailure(
             "refusals",
             "a call failed with an error that clients cannot interpret",
-            cause == null ? new IllegalStateException("no answer at all") : cause));
+            cause == null ? new IllegalStateException("no response at all") : cause));
     return new Outcome.Unknown(String.valueOf(cause));
   }
 

@@ -68,7 +68,7 @@ final class WatchPermissions {
     // certificate.
     boolean needsCause = reason instanceof Reason.PermissionDenied || user.equals(Users.ROOT);
     if (needsCause && isPermittedSince(watcher.sinceIndex(), watcher)) {
-      violated("wrongly answers " + reason + " to", watcher);
+      violated("wrongly responds with " + reason + " to", watcher);
     }
   }
 

@@ -125,12 +125,12 @@ public final class Simulation {
             .ifPresent(archive ->
                 violations.addAll(ArchiveReview.run(cluster, archive, rng.split("restores"))));
       } else {
-        cluster.reached().count("halts that damage explains");
+        cluster.reached().count("halts caused by injected damage");
       }
     } catch (InvariantFailure failure) {
       // A removal that was in progress may leave so few members that half of them are damaged.
       if (failure.isAboutProgress() && !repairs.canProceed()) {
-        cluster.reached().count("halts that damage explains");
+        cluster.reached().count("halts caused by injected damage");
       } else {
         violations.add(new Violation(failure.invariant(), String.valueOf(failure.getMessage())));
       }
@@ -280,7 +280,11 @@ public final class Simulation {
   }
 
   private void awaitAnswers(String bound) {
-    await(bound, "a call never ends", 400, () -> clients.stream().noneMatch(LoadClient::isWaiting));
+    await(
+        bound,
+        "a call never completes",
+        400,
+        () -> clients.stream().noneMatch(LoadClient::isWaiting));
   }
 
   private interface ProbeCall {
@@ -317,7 +321,7 @@ public final class Simulation {
     }
     throw new InvariantFailure(
         bound,
-        "no answer within %d election timeouts at %s; last %s; %s"
+        "no response within %d election timeouts at %s; last %s; %s"
             .formatted(
                 elections,
                 at.get(),
@@ -383,7 +387,7 @@ public final class Simulation {
     for (WatchingClient watcher : watchers) {
       await(
           "L6",
-          watcher + " gets no notice of progress that names revision " + revision,
+          watcher + " gets no progress notification for revision " + revision,
           400,
           () -> watcher.hasNotice(revision));
     }
@@ -427,7 +431,7 @@ public final class Simulation {
     }
     await(
         "I7",
-        "a hash is not answered",
+        "a hash request gets no response",
         100,
         () -> hashes.size() + refused.size() == members.size());
     MaintenanceService.@Nullable KvHash first = null;

@@ -53,7 +53,7 @@ public abstract class SimulationConformance {
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("drawn")
-  @DisplayName("a cluster under faults keeps its promises")
+  @DisplayName("a cluster keeps its guarantees under faults")
   final void promisesHold(long seed) throws IOException {
     Outcome outcome = Simulation.run(plan(seed), parts());
 
@@ -66,7 +66,7 @@ public abstract class SimulationConformance {
    * A run cannot be repeated or debugged if its parts read a real clock or use their own threads.
    */
   @Test
-  @DisplayName("the same seed is the same run")
+  @DisplayName("the same seed reproduces the same run")
   final void theSameSeedIsTheSameRun() {
     long seed = Seeds.baseOfThisRun();
 

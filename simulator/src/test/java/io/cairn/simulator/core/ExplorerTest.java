@@ -26,7 +26,7 @@ final class ExplorerTest {
             "dropped LEADER_CHANGED",
             "entry of an older term committed",
             "leader elected",
-            "old leader told",
+            "stale leader notified",
             "proposal applied",
             "read answered");
   }

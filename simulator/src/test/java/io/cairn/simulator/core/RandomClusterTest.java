@@ -54,7 +54,7 @@ final class RandomClusterTest {
             "leader elected",
             "leadership handed over",
             "log cut off",
-            "old leader told",
+            "stale leader notified",
             "proposal applied",
             "read answered",
             "snapshot installed");

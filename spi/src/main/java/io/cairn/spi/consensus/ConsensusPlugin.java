@@ -26,6 +26,6 @@ public interface ConsensusPlugin extends Plugin {
    */
   default void beginLog(PluginContext context, ConsensusOptions options, AppliedPoint point) {
     throw new IllegalStateException(
-        "the consensus engine '" + descriptor().name() + "' cannot begin from a backup");
+        "the consensus engine '" + descriptor().name() + "' cannot start from a backup");
   }
 }

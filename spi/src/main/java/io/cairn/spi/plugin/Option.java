@@ -46,7 +46,7 @@ public record Option(
   public Option {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "an option's name consists of lower-case letters, digits and hyphens, not '"
+          "an option's name must consist of lower-case letters, digits and hyphens, not '"
               + name
               + "'");
     }

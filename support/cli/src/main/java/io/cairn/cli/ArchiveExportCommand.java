@@ -43,8 +43,8 @@ final class ArchiveExportCommand implements Cairnutl.Command {
     export
         .usageMessage()
         .description(
-            "Writes a state as the file that 'etcdctl snapshot save' would have written at that"
-                + " moment.");
+            "Exports an archived state as a backup file, in the format of 'etcdctl snapshot"
+                + " save'.");
     return export;
   }
 

@@ -32,7 +32,8 @@ final class ArchiveVerifyCommand implements Cairnutl.Command {
     CommandSpec verify = CommandSpec.wrapWithoutInspection(new ArchiveVerifyCommand(backends));
     ScratchEngine.addOptions(OpenArchive.Selectors.TO.addTo(verify), "the temporary directory")
         .addOption(
-            SharedOptions.flag(ALL, "Also check the objects that this state does not need."));
+            SharedOptions.flag(
+                ALL, "Also check objects that are not needed to restore this state."));
     verify
         .usageMessage()
         .description(

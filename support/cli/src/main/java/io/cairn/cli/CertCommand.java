@@ -53,8 +53,8 @@ final class CertCommand implements Cairnutl.Command {
                     .arity("0..*")
                     .paramLabel("NAME=HOST[,HOST...]")
                     .description(
-                        "A member, with all host names and IP addresses by which clients and other"
-                            + " members reach it.")
+                        "The name of a member, and all host names and IP addresses at which it"
+                            + " is reached.")
                     .build())
             .addOption(text(DIR, "DIR", "The output directory; default 'certs'."))
             .addOption(

@@ -86,10 +86,11 @@ final class OpenArchive implements AutoCloseable {
             SharedOptions.text(
                 "--archive-url",
                 "URL",
-                "The archive, as for the server. The options of archive plugins are accepted too,"
-                    + " and so are their variables, such as ETCD_ARCHIVE_URL."))
+                "The URL of the archive. The options of archive plugins and their environment"
+                    + " variables are accepted too, such as ETCD_ARCHIVE_URL."))
         .addOption(
-            SharedOptions.text("--archive-key-file", "FILE", "The keys of an encrypted archive."))
+            SharedOptions.text(
+                "--archive-key-file", "FILE", "The file with the keys of an encrypted archive."))
         .addOption(
             SharedOptions.flag(
                 ALLOW_UNENCRYPTED, "With a key file: accept unencrypted objects too."))

@@ -45,7 +45,7 @@ final class PluginProject {
       if (type.startsWith(capitalized(name))
           && Pattern.compile("\\b" + type + "\\b").matcher(original).find()) {
         throw NewCommand.invalid(
-            "the name '%s' gives a class %s, which exists already; choose another name"
+            "the name '%s' would create the class %s, which already exists; choose another name"
                 .formatted(name, type));
       }
     }

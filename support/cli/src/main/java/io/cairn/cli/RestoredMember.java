@@ -104,7 +104,7 @@ final class RestoredMember {
     return command
         .addOption(
             text(SharedOptions.DATA_DIR, "DIR", "The directory to create; default <name>.etcd."))
-        .addOption(text(WAL_DIR, "DIR", "The directory of the log, as for the server."))
+        .addOption(text(WAL_DIR, "DIR", "The directory of the write-ahead log."))
         .addOption(text(NAME, "NAME", "The member's name; default 'default'."))
         .addOption(text(CLUSTER, "NAME=URL,...", "All members of the new cluster."))
         .addOption(text(TOKEN, "TOKEN", "The new cluster's token."))

@@ -68,7 +68,7 @@ final class ScratchEngine implements AutoCloseable {
                 "Where a temporary copy of the store is kept; by default " + defaultParent + "."))
         .addOption(
             SharedOptions.text(
-                RestoredMember.BACKEND, "BACKEND", "The storage backend of that copy."));
+                RestoredMember.BACKEND, "BACKEND", "The storage backend of the temporary copy."));
   }
 
   /** Writes {@code state} to the engine, compares what it returns, and opens a view of it. */

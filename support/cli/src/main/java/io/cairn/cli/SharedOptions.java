@@ -51,7 +51,7 @@ final class SharedOptions {
   }
 
   static OptionSpec pluginsDir() {
-    return text(PLUGINS_DIR, "DIR", "The directory of plugin jars, as for the server.");
+    return text(PLUGINS_DIR, "DIR", "The directory of plugin jars.");
   }
 
   /** An option whose value is called {@code value} in the help. */

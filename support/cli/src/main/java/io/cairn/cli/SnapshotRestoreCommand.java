@@ -134,7 +134,8 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
   /** Logs the parts of a backup that are not restored, or need the operator's attention. */
   private static void judge(Backup backup, EventLog log) {
     if (!backup.unknownBuckets().isEmpty()) {
-      log.warn("buckets are not restored", field("buckets", backup.unknownBuckets()));
+      log.warn(
+          "some buckets of the backup are not restored", field("buckets", backup.unknownBuckets()));
     }
     if (!backup.alarms().isEmpty()) {
       log.warn(

@@ -113,7 +113,9 @@ final class TimeArgument {
     if (text.matches("\\d\\d?[./-]\\d\\d?[./-]\\d+.*")) {
       return "the order of day and month is ambiguous";
     }
-    return text.matches("\\d+") ? "a number could be a time or a revision" : "it is not a time";
+    return text.matches("\\d+")
+        ? "a plain number is ambiguous: it could be a time or a revision"
+        : "it is not a time";
   }
 
   private static ZoneId zone(String name) {

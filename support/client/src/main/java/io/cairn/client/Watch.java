@@ -93,7 +93,7 @@ public final class Watch implements AutoCloseable {
    */
   public void sync() {
     if (CURRENT.isBound() && CURRENT.get() == this) {
-      throw new IllegalStateException("a listener cannot wait for its own watch");
+      throw new IllegalStateException("a listener must not wait for its own watch");
     }
     long wanted = session.count(new Key(KeyRange.ZERO)).header().revision();
     synchronized (feed) {

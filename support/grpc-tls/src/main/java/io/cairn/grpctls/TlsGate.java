@@ -156,7 +156,7 @@ public final class TlsGate {
       if (evicted != null) {
         log.rejected(
             evicted.remoteAddress(),
-            "closed for a newer connection: there are %d unfinished TLS handshakes"
+            "closed to admit a newer connection: there are %d unfinished TLS handshakes"
                 .formatted(UNFINISHED_MAX));
         Eviction.closeAtOnce(evicted);
       }
@@ -205,7 +205,7 @@ public final class TlsGate {
       MemoryCharge memory = account.newCharge();
       if (!memory.trySet(HANDSHAKE_BYTES)) {
         first.release();
-        reject(context, "clients hold all the memory reserved for them");
+        reject(context, "the memory limit for client connections is reached");
         return;
       }
       TlsEngines present = Objects.requireNonNull(engines);

@@ -146,7 +146,7 @@ final class TlsGateTest {
     connection.writeInbound(Unpooled.wrappedBuffer(HANDSHAKE));
 
     assertThat(connection.isOpen()).isFalse();
-    assertThat(log.getLast()).contains("rejected connection", "all the memory");
+    assertThat(log.getLast()).contains("rejected connection", "the memory limit");
   }
 
   private EmbeddedChannel connectFrom(String host) {

@@ -234,7 +234,9 @@ final class FrameReader {
         requireSize(length >= 2 * Integer.BYTES);
       }
       // Unknown types are ignored (5.5).
-      default -> require(type != Frames.PUSH_PROMISE, "PUSH_PROMISE, which is not enabled");
+      default ->
+          require(
+              type != Frames.PUSH_PROMISE, "received PUSH_PROMISE, but server push is disabled");
     }
   }
 

@@ -265,7 +265,8 @@ final class Http2Connection {
 
   /** Returns null for a closed stream, whose frames may still have been in flight (5.1). */
   private @Nullable Http2Stream find(int id) throws ProtocolViolation {
-    require((id & 1) == 1 && id <= lastOpened, "a frame for a stream that was never opened");
+    require(
+        (id & 1) == 1 && id <= lastOpened, "received a frame for a stream that was never opened");
     return streams.get(id);
   }
 

@@ -87,7 +87,9 @@ final class Sbom {
     Map<String, Object> shipped = identity(type, library, lib.resolve(library.fileName()));
     Map<String, Object> published = identity(type, library, library.jar());
     if (!shipped.equals(published)) {
-      String notes = "The native libraries are removed. That of this platform is in lib/native.";
+      String notes =
+          "The native libraries were removed from the jar. The library for this platform is in"
+              + " lib/native.";
       shipped.put("pedigree", sorted(Map.of("ancestors", List.of(published), "notes", notes)));
     }
     shipped.put("bom-ref", purl(library));

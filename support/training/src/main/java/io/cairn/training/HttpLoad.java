@@ -40,7 +40,7 @@ final class HttpLoad {
           socket.getOutputStream().write(request.getBytes(ISO_8859_1));
           String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
           if (!response.startsWith("HTTP/1.1 200")) {
-            throw new IOException("'" + request + "' was answered with '" + response + "'");
+            throw new IOException("'" + request + "' got the response '" + response + "'");
           }
         }
       }

@@ -139,7 +139,7 @@ final class RequestText {
   static String ofMessage(WatchMessage message) {
     return switch (message) {
       case WatchMessage.Created _, WatchMessage.Progress _ -> "";
-      case WatchMessage.Refused refused -> "a watch is refused: " + refused.reason();
+      case WatchMessage.Refused refused -> "the watch was refused: " + refused.reason();
       case WatchMessage.Canceled canceled ->
           "watch "
               + canceled.watchId()

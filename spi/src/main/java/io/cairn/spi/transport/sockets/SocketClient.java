@@ -127,7 +127,7 @@ public final class SocketClient {
 
   private void reserve(int bytes) throws IOException {
     if (!charge.tryAdd((long) COPIES * bytes)) {
-      throw new IOException("clients hold all the memory reserved for them");
+      throw new IOException("the memory limit for client connections is reached");
     }
   }
 

@@ -96,20 +96,20 @@ case $0 in
   *) source=. ;;
 esac
 source=$(CDPATH='' cd -P -- "$source" && pwd) || exit 1
-is_cairn "$source" || fail "run it in the folder of an unpacked archive; '$source' is none"
-[ "$source" != "$target" ] || fail "'$source' is what is installed"
+is_cairn "$source" || fail "'$source' is not an unpacked archive; run the script from an unpacked archive"
+[ "$source" != "$target" ] || fail "'$source' is already the installed copy"
 command -v sha256sum >/dev/null || fail "needs the command 'sha256sum' (Debian: coreutils)"
 # Killed between its last two steps, this script has left what was installed, with the plugins, beside its place.
 if [ ! -e "$target" ] && is_cairn "$old"; then
   mv -- "$old" "$target" || exit 1
 fi
 if [ -e "$target" ] && ! is_cairn "$target" && [ "$(ls -A "$target")" != plugins ]; then
-  fail "'$target' holds something else; remove it, or choose another --prefix"
+  fail "'$target' is not a Cairn installation; remove it, or choose another --prefix"
 fi
 for program in $programs; do
   link=$prefix/bin/$program
   if [ -e "$link" ] && [ "$(readlink "$link")" != "../lib/cairn/bin/$program" ]; then
-    fail "'$link' belongs to something else; remove it, or choose another --prefix"
+    fail "'$link' does not belong to Cairn; remove it, or choose another --prefix"
   fi
 done
 
@@ -127,7 +127,7 @@ chmod -R u+rwX,go+rX,go-w "$new" || exit 1
 damaged=$(verify "$new")
 [ -z "$damaged" ] || fail "not installed, because files are damaged or missing; unpack the archive again:
 $damaged"
-"$new/bin/cairn" --help >/dev/null || fail 'not installed, because it does not run here'
+"$new/bin/cairn" --help >/dev/null || fail 'not installed, because the server does not run on this machine'
 
 if [ -d "$target" ]; then
   if [ -d "$target/plugins" ]; then

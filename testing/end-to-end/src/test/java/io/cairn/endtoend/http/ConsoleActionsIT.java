@@ -262,7 +262,7 @@ final class ConsoleActionsIT {
       logIn("shop", HttpServer.PASSWORD);
       browser.awaitText("Log out shop");
       browser.press(Browser.ENTER); // The focus is on the button that saves.
-      browser.awaitText("Not saved: Your user has no permission for this.");
+      browser.awaitText("Not saved: You do not have permission for this request.");
       browser.click("button", "Cancel");
       browser.click("button", "Discard");
     }

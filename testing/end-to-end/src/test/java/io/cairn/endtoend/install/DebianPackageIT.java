@@ -42,8 +42,8 @@ final class DebianPackageIT {
             "data directory: cairn 700",
             "the unit is valid",
             "its server answers: hello",
-            "the data in '/var/lib/cairn' and the user 'cairn' stay; remove them if they are of no"
-                + " more use",
+            "the data in '/var/lib/cairn' and the user 'cairn' were kept; remove them if they"
+                + " are no longer needed",
             "left: /var/lib/cairn");
   }
 }
