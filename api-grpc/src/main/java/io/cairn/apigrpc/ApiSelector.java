@@ -68,7 +68,8 @@ final class ApiSelector implements Endpoint.Server {
   }
 
   /**
-   * The frontend for a request; null if it goes to gRPC, which refuses other content types itself.
+   * Returns the frontend for a request, or null if the request goes to gRPC, which refuses other
+   * content types.
    */
   private HttpFrontend.@Nullable Requests frontendFor(List<HeaderField> headers) {
     String type = HeaderField.find(headers, "content-type");

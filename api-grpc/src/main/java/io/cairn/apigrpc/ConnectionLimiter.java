@@ -34,7 +34,7 @@ final class ConnectionLimiter {
 
   private static final long SWEEP_MILLIS = 250;
 
-  /** One sweep closes at most the number of connections divided by this. */
+  /** One sweep closes at most 1/SWEEP_DIVISOR of the connections. */
   private static final int SWEEP_DIVISOR = 16;
 
   private final int connectionsMax;
@@ -46,7 +46,7 @@ final class ConnectionLimiter {
   private long bytes;
   private boolean isReported;
 
-  /** Closes idle connections; null while the listeners accept. */
+  /** The task that closes idle connections; null while the listeners accept connections. */
   private @Nullable Future<?> sweep;
 
   /** The listeners run on {@code acceptor}. */
@@ -119,7 +119,7 @@ final class ConnectionLimiter {
     }
   }
 
-  /** Precedes the handler that passes a new connection to its event loop. */
+  /** Counts each new connection before it is passed to its event loop. */
   private final class Counter extends ChannelInboundHandlerAdapter {
     private final int bytesEach;
 

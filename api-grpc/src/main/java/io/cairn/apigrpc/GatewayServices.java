@@ -52,7 +52,8 @@ public final class GatewayServices {
     this.messageBytesMax = environment.messageBytesMax();
     this.requests = environment.requests();
     this.grpc = new MethodTable(services);
-    // The watches of gRPC clients write to HTTP/2 streams, which these calls do not have.
+    // Watches need their own implementation here, because gateway calls have no HTTP/2 stream to
+    // write to.
     List<ServerServiceDefinition> all = new ArrayList<>(services);
     all.add(
         new ServiceBuilder("etcdserverpb.Watch", environment)
@@ -103,7 +104,8 @@ public final class GatewayServices {
   }
 
   /**
-   * The caller of a request outside etcd's API, which has no large response and is not cancelled.
+   * Returns the caller for a request outside etcd's API. Such a request has no large response and
+   * cannot be cancelled.
    */
   public static Caller callerOf(Metadata headers, Attributes connection) {
     return RequestMetadata.caller(

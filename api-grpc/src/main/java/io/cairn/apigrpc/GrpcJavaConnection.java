@@ -49,7 +49,7 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
 
   private static final Metadata.Key<String> ENCODING = RequestMetadata.key("grpc-encoding");
 
-  /** grpc-java keeps this header for the whole call. */
+  /** A header that grpc-java keeps in memory for the whole call. */
   private static final Metadata.Key<String> ACCEPTED_ENCODINGS =
       RequestMetadata.key("grpc-accept-encoding");
 
@@ -154,7 +154,7 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     if (state == null || !state.admits(data)) {
       return data.readableBytes() + padding;
     }
-    // A slice of a few bytes would keep the whole buffer of the read in memory.
+    // Copy the bytes, because a small slice would keep the whole read buffer in memory.
     ByteBuf copy = Unpooled.copiedBuffer(data);
     try {
       return super.onDataRead(context, id, copy, padding, isLast);

@@ -190,7 +190,7 @@ final class GrpcJavaListener {
     }
   }
 
-  /** Looks each method up when it is called, because the server starts before the store. */
+  /** Looks up each method at call time, because the server starts before the store. */
   private final class Methods extends HandlerRegistry {
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {

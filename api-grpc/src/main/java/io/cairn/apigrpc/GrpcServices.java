@@ -60,7 +60,7 @@ public final class GrpcServices implements AutoCloseable {
   private final List<LoopQueue> loops = new ArrayList<>();
   private final List<ServerServiceDefinition> definitions;
 
-  // Both are guarded by this.
+  // The open calls. This field and the next are guarded by this.
   private final Map<BridgedCall, LoopQueue> calls = new HashMap<>();
   private boolean isClosed;
 

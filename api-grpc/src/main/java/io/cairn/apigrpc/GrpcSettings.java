@@ -29,7 +29,10 @@ import io.netty.util.concurrent.Ticker;
 public record GrpcSettings(
     int eventLoops, long responseBytesMax, long requestBytesMax, long stalledMillis) {
 
-  /** A higher limit would not be faster, and a leader may hold the requests of all members. */
+  /**
+   * The upper limit on request memory. More would not be faster, and a leader may hold the requests
+   * of all members.
+   */
   private static final long REQUEST_BYTES_MAX = 16L << 20;
 
   /**
@@ -44,7 +47,7 @@ public record GrpcSettings(
     return new GrpcSettings(2, heapBytes / 8, Math.min(REQUEST_BYTES_MAX, heapBytes / 16), 10_000);
   }
 
-  /** Checks the ranges. */
+  /** Validates the settings. */
   public GrpcSettings {
     if (eventLoops < 1) {
       throw new IllegalArgumentException(

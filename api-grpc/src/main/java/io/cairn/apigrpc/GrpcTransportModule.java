@@ -35,7 +35,7 @@ public interface GrpcTransportModule {
   @BindsOptionalOf
   GrpcSettings settings();
 
-  /** Without this binding, the transport creates its own limit. */
+  /** If no limit on client memory is bound, the transport creates one. */
   @BindsOptionalOf
   ClientMemory memory();
 

@@ -27,7 +27,7 @@ public interface HttpFrontend {
     return true;
   }
 
-  /** Further addresses without gRPC, each with its own frontend. */
+  /** Additional addresses that do not serve gRPC, each with its own frontend. */
   default Map<ListenAddress, HttpFrontend> addresses() {
     return Map.of();
   }

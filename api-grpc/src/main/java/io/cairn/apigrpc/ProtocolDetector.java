@@ -37,8 +37,8 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private static final int HEADERS_FRAME = 1;
 
   /**
-   * The most bytes that are buffered while the member is starting. The frames before a request are
-   * short.
+   * The maximum number of bytes buffered while the member is starting. The frames before a request
+   * are short.
    */
   private static final int HELD_BYTES_MAX = 512;
 
@@ -51,7 +51,9 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   /** Cancels the wait for the member to start; null unless the connection is waiting. */
   private @Nullable Runnable stopWaiting;
 
-  /** Replaces itself with the handlers that {@code http2} or {@code http1} make. */
+  /**
+   * Creates a detector that replaces itself with the handlers from {@code http2} or {@code http1}.
+   */
   ProtocolDetector(
       Startup startup,
       Function<Channel, List<ChannelHandler>> http2,
@@ -86,7 +88,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (!Http2Handler.isOfNetwork(cause)) {
-      context.fireExceptionCaught(cause); // Report all but network errors.
+      context.fireExceptionCaught(cause); // Report every error except network errors.
     }
     var _ = context.close();
   }

@@ -26,7 +26,10 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** The objects below a prefix of a bucket. It uses four requests that every S3 server has. */
+/**
+ * An object store under a prefix of an S3 bucket. It uses only four request types, which every S3
+ * server supports.
+ */
 @ThreadSafe
 final class S3Store implements ObjectStore {
   private final S3Client client;
@@ -82,7 +85,7 @@ final class S3Store implements ObjectStore {
     }
     try {
       for (S3Object object : client.listObjectsV2Paginator(request.build()).contents()) {
-        // Consoles create empty objects that end with a slash to show directories.
+        // Skip directory markers: web consoles create empty objects whose names end with a slash.
         if (!object.key().endsWith("/") && !visitor.test(object.key().substring(root.length()))) {
           return;
         }
@@ -97,7 +100,8 @@ final class S3Store implements ObjectStore {
     try {
       var _ = client.deleteObject(request -> request.bucket(bucket).key(root + name));
     } catch (NoSuchKeyException e) {
-      // Amazon S3 reports success here, but some compatible servers do not.
+      // Amazon S3 reports success for a missing object, but some compatible servers report an
+      // error.
     } catch (SdkException | UncheckedIOException e) {
       throw failure("delete", name, e);
     }

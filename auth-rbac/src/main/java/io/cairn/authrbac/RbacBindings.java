@@ -46,7 +46,7 @@ public interface RbacBindings {
   @BindsOptionalOf
   PluginLogins logins();
 
-  /** Bound only by simulations and tests; a server does not need it. */
+  /** The source of secrets. Only simulations and tests bind one. */
   @BindsOptionalOf
   SecretSource secretSource();
 }

@@ -21,7 +21,7 @@ public final class LmdbBackend implements StorageBackend {
           "a memory-mapped B+tree; best for read-heavy loads and long ranges",
           List.of(DURABLE));
 
-  /** Creates the backend; does nothing else. */
+  /** Creates the backend. The constructor has no side effects. */
   @Inject
   public LmdbBackend() {}
 

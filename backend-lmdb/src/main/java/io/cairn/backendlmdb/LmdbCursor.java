@@ -11,10 +11,10 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbNativeException;
 
 /**
- * Iterates with a cursor of LMDB, which returns the address of each entry in the map.
+ * A cursor over LMDB, which returns the address of each entry in its memory map.
  *
- * <p>Keys and values are copied into chunks of the heap that are never written twice: a copy per
- * entry, but no allocation per entry.
+ * <p>Keys and values are copied into heap chunks that are never reused, so an entry costs a copy
+ * but no allocation.
  */
 final class LmdbCursor implements Cursor {
   private static final int FIRST_CHUNK_BYTES = 1 << 10;
@@ -38,7 +38,7 @@ final class LmdbCursor implements Cursor {
   private byte[] chunk = new byte[FIRST_CHUNK_BYTES];
   private int used;
 
-  /** Takes over a pin of the view and LMDB's cursor. */
+  /** Creates a cursor that owns LMDB's cursor and one pin of the view. */
   LmdbCursor(
       LmdbView view,
       org.lmdbjava.Cursor<MemorySegment> cursor,

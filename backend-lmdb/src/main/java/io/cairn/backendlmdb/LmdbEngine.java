@@ -58,7 +58,7 @@ final class LmdbEngine implements StorageEngine {
     }
   }
 
-  /** Every commit has been synced when it returns. */
+  /** Does nothing, because every commit is synced before it returns. */
   @Override
   public void barrier() {
     lifecycle.write("barrier", () -> {});

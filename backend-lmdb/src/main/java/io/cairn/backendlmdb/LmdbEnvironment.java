@@ -61,7 +61,10 @@ final class LmdbEnvironment implements AutoCloseable {
 
   private final Path directory;
 
-  /** LMDB lets several processes share a file, and breaks when one process opens it twice. */
+  /**
+   * The directory lock. LMDB lets several processes share a file, but it breaks when one process
+   * opens the file twice.
+   */
   private final DirectoryLock lock;
 
   private final Env<MemorySegment> env;
@@ -115,9 +118,9 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /**
-   * Creates the file under a temporary name and renames it when it is complete and durable. So a
-   * file with the final name is never the result of an interrupted creation, and is never removed,
-   * even if the mark of {@link DirectoryLock} has been lost.
+   * Creates the file under a temporary name, and renames it when it is complete and durable. A file
+   * with the final name is therefore always complete, and is never removed, even if the marker of
+   * {@link DirectoryLock} has been lost.
    */
   private static void create(Path directory, int tables) throws IOException {
     Path creating = directory.resolve(CREATING);
@@ -150,8 +153,8 @@ final class LmdbEnvironment implements AutoCloseable {
   private static Env<MemorySegment> openLargest(
       Path path, int tables, long mapBytesWanted, EnvFlags... flags) {
     List<EnvFlags> all = new ArrayList<>(List.of(flags));
-    // Transactions belong to views, not to threads. Read-ahead would fill the memory with unused
-    // neighbours as soon as the file is larger than the memory.
+    // NOTLS: transactions belong to views, not to threads. NORDAHEAD: once the file is larger than
+    // memory, read-ahead would fill the page cache with unused pages.
     all.addAll(List.of(EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD));
     for (long mapBytes = mapBytesWanted; ; mapBytes /= 2) {
       try {
@@ -202,7 +205,7 @@ final class LmdbEnvironment implements AutoCloseable {
     }
     try (Txn<MemorySegment> txn = env.txnWrite()) {
       for (Table table : tables) {
-        // lmdbjava passes the name to C as it is, without a terminator.
+        // Add the terminating zero, because lmdbjava passes the name to C unchanged.
         byte[] name = (table.name() + '\0').getBytes(UTF_8);
         databases.put(table, env.openDbi(txn, name, null, false, DbiFlags.MDB_CREATE));
       }

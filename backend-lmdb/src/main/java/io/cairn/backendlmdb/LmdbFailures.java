@@ -27,7 +27,10 @@ final class LmdbFailures {
   private static final int READERS_FULL = -30790;
   private static final int INCOMPATIBLE = -30784;
 
-  /** Less than the largest single write of LMDB. */
+  /**
+   * A disk with less free space than this counts as full. The value is below LMDB's largest single
+   * write.
+   */
   private static final long NEARLY_FULL_BYTES = 128 << 10;
 
   private LmdbFailures() {}

@@ -29,7 +29,7 @@ final class LmdbView implements StorageView {
   /** Held while a cursor is opened; no other lock is taken with it. */
   private final Object opening = new Object();
 
-  /** Takes over a pin of the engine. */
+  /** Creates a view that owns one pin of the engine. */
   LmdbView(LmdbEngine engine) {
     this.engine = engine;
     txn = engine.environment().begin(TxnFlags.MDB_RDONLY_TXN);

@@ -57,10 +57,10 @@ final class LmdbWriter {
       return cursor.reserve(key, length);
     }
     try {
-      // Fills leaves to the end instead of splitting them in halves.
+      // Append mode fills leaves completely instead of splitting them in half.
       return cursor.reserve(key, length, PutFlags.MDB_APPEND);
     } catch (Dbi.KeyExistsException e) {
-      // The key is not greater than the last one.
+      // The key is not greater than the last key, so it cannot be appended.
       return cursor.reserve(key, length);
     }
   }

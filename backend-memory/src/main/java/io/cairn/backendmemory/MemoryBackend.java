@@ -11,8 +11,8 @@ import java.util.List;
 /**
  * Opens engines that keep everything on the heap until they are closed.
  *
- * <p>It declines {@link StorageBackend#DURABLE}: every open starts empty (S13), and directory,
- * memory bound and native directory of the options are ignored.
+ * <p>The backend does not offer {@link StorageBackend#DURABLE}: every open starts empty (S13). It
+ * ignores the directory, the memory limit and the native directory in the options.
  */
 public final class MemoryBackend implements StorageBackend {
   /** The backend's name in the configuration. */
@@ -26,7 +26,7 @@ public final class MemoryBackend implements StorageBackend {
           "keeps everything on the heap; nothing survives a restart",
           List.of());
 
-  /** Creates the backend; does nothing else. */
+  /** Creates the backend. The constructor has no side effects. */
   @Inject
   public MemoryBackend() {}
 

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One tree per table; a commit replaces all of them through one reference. */
+/**
+ * An engine with one tree per table. A commit replaces all trees atomically, by writing one
+ * reference.
+ */
 final class MemoryEngine implements StorageEngine {
 
   private enum Condition {
@@ -92,7 +95,8 @@ final class MemoryEngine implements StorageEngine {
 
   @Override
   public synchronized void barrier() {
-    requireOpen(); // The heap is this engine's only medium (S13).
+    // There is nothing to sync, because the heap is this engine's only storage (S13).
+    requireOpen();
   }
 
   @Override
@@ -106,7 +110,8 @@ final class MemoryEngine implements StorageEngine {
 
   @Override
   public void reclaim() {
-    requireOpen(); // The garbage collector frees nodes that no view references.
+    // There is nothing to reclaim: the garbage collector frees nodes that no view references.
+    requireOpen();
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.Arrays;
  *
  * <p>All leaves have the same depth, and only the root may be empty.
  */
-@SuppressWarnings("NullAway") // slots beyond size are null and never read
+@SuppressWarnings("NullAway") // Slots beyond size are null and are never read.
 abstract sealed class Node {
   /**
    * The maximum number of entries or children: large enough for short paths, small enough for cheap
@@ -25,8 +25,8 @@ abstract sealed class Node {
   final Edit edit;
 
   /**
-   * In a leaf, the keys of the entries. In a branch, a lower bound of each child, which is also
-   * above all keys of the previous child; the first one is not used.
+   * In a leaf, the keys of the entries. In a branch, each child's lower bound, which is greater
+   * than all keys of the previous child. The first key of a branch is not used.
    */
   final Bytes[] keys = new Bytes[FANOUT];
 
@@ -161,8 +161,8 @@ abstract sealed class Node {
       return copy;
     }
 
-    // Neither method below uses the first key, which can even be greater than the second key. This
-    // happens if smaller keys were added to the first child and that child was then split.
+    // The two methods below ignore the first key, which can even be greater than the second key.
+    // This happens if smaller keys were added to the first child and that child was then split.
 
     /** The only child that can hold {@code key}. */
     int childFor(Bytes key) {

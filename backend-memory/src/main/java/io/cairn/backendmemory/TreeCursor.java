@@ -7,8 +7,8 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over one version of a tree. It holds one leaf, and searches for the next leaf from the
- * root: once per {@link Node#FANOUT} entries, and without a stack.
+ * Iterates over one version of a tree. The cursor keeps no stack: it holds one leaf, and finds the
+ * next leaf by searching from the root, once per {@link Node#FANOUT} entries.
  */
 abstract sealed class TreeCursor implements Cursor {
   private final MemoryView view;

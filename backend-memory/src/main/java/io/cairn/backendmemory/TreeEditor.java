@@ -41,7 +41,10 @@ final class TreeEditor {
     deleteRange(key, Bytes.of(next));
   }
 
-  /** Removes from {@code from} (inclusive) to {@code to} (exclusive, empty: to the end). */
+  /**
+   * Removes the keys from {@code from} (inclusive) to {@code to} (exclusive). An empty {@code to}
+   * means no upper bound.
+   */
   void deleteRange(Bytes from, Bytes to) {
     if (!to.isEmpty() && from.compareTo(to) >= 0) {
       return;
@@ -120,7 +123,7 @@ final class TreeEditor {
       case Node.Branch branch -> {
         int first = branch.childFor(from);
         int last = to.isEmpty() ? branch.size - 1 : branch.childBelow(to);
-        // All children strictly between are removed as a whole.
+        // Children that lie entirely within the range are removed without being visited.
         for (int i = first + 1; i < last; i++) {
           forget(branch.children[i]);
         }

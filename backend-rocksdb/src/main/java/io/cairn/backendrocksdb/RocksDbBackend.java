@@ -21,7 +21,7 @@ public final class RocksDbBackend implements StorageBackend {
           "compressed log-structured files; best for write-heavy loads and small memory",
           List.of(DURABLE));
 
-  /** Creates the backend; does nothing else. */
+  /** Creates the backend. The constructor has no side effects. */
   @Inject
   public RocksDbBackend() {}
 

@@ -31,7 +31,7 @@ final class RocksDbCursor implements Cursor {
   private final Slices slices = new Slices();
   private Position position;
 
-  /** Takes over a pin of the view. */
+  /** Creates a cursor that owns one pin of the view. */
   RocksDbCursor(
       RocksDbView view,
       ColumnFamilyHandle family,
@@ -44,7 +44,8 @@ final class RocksDbCursor implements Cursor {
     this.reverse = reverse;
     this.from = from.isEmpty() ? null : new Slice(RocksDbEngine.array(from));
     this.to = to.isEmpty() ? null : new Slice(RocksDbEngine.array(to));
-    // Scanned blocks are rarely needed again soon; the cache is for look-ups of single keys.
+    // Do not cache scanned blocks, which are rarely needed again soon. The cache is for point
+    // lookups.
     reads =
         new ReadOptions()
             .setSnapshot(view.snapshot())

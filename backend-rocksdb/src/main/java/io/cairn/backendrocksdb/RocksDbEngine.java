@@ -32,7 +32,10 @@ import org.rocksdb.WriteBatch;
 
 /** A database with a column family per table. */
 final class RocksDbEngine implements StorageEngine {
-  /** Above every key, since keys have at most 255 bytes: the upper bound of an open-ended range. */
+  /**
+   * The upper bound of an open-ended range. It sorts after every key, since keys have at most 255
+   * bytes.
+   */
   private static final byte[] ABOVE_ALL_KEYS = new byte[StorageOptions.KEY_BYTES_MAX + 1];
 
   /** A batch that has grown beyond this is not kept for the next commit. */
@@ -57,7 +60,7 @@ final class RocksDbEngine implements StorageEngine {
   private final Map<Table, ColumnFamilyHandle> families;
   private final EngineLifecycle lifecycle = new EngineLifecycle(this::free);
 
-  /** Held by reclaim, and awaited by close. */
+  /** Held during a reclaim, so that close can wait for it. */
   private final ReentrantLock reclaiming = new ReentrantLock();
 
   /** Guarded by the write lock. */
@@ -152,8 +155,8 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * RocksDB copies keys and values, and takes whole arrays only. Encoding the batch here instead
-   * saved 5 % of the 0.4 us of a put, which is not worth a dependency on RocksDB's format.
+   * RocksDB copies keys and values, and accepts only whole arrays. Encoding the batch here would
+   * save only 5 % of the 0.4 us of a put, which is not worth a dependency on RocksDB's format.
    */
   private void add(Mutation mutation) throws RocksDBException {
     ColumnFamilyHandle family = family(mutation.table());
@@ -222,8 +225,8 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * Merges all levels into the last one, which removes deletions together with the deleted records.
-   * The rate limit of the settings holds for this too.
+   * Merges all levels into the last level, which removes deleted records and their tombstones. The
+   * rate limit for background writes applies.
    */
   @Override
   public void reclaim() {

@@ -55,7 +55,7 @@ final class RocksDbFailures {
    * apart.
    */
   private static StorageException ofIo(String message, RocksDBException e) {
-    // A file refers to another that is missing.
+    // One of RocksDB's files refers to a file that is missing.
     return message.contains("No such file or directory")
         ? damaged(message, e)
         : new StorageException.Failed(message, e);

@@ -56,7 +56,8 @@ final class RocksDbLibrary {
     if (packed == null) {
       throw new IOException("RocksDB has no library '" + packedName + "' for this platform");
     }
-    // RocksDB expects another file name in a given directory than in its jar.
+    // RocksDB uses a different file name when it loads the library from a directory than from its
+    // jar.
     String name = Environment.getJniLibraryFileName("rocksdbjni");
     return NativeLibrary.unpacked(packed, nativeDirectory, "rocksdb", name);
   }

@@ -24,7 +24,7 @@ import org.rocksdb.RocksIterator;
  * damaged as absent, and it is hardly faster than single keys.
  */
 final class RocksDbLookup {
-  /** An iterator is not worthwhile for fewer keys. */
+  /** The minimum number of keys for which an iterator is faster than single lookups. */
   private static final int KEYS_TO_WALK_MIN = 4;
 
   /** Roughly the records in a block, and the number of steps that cost as much as a seek. */
@@ -32,7 +32,10 @@ final class RocksDbLookup {
 
   private static final int JUMPS_IN_A_ROW_MAX = 3;
 
-  /** The number of single lookups doubles with each failed attempt, up to the maximum. */
+  /**
+   * The number of single lookups before an iterator is tried again. It doubles with each failed
+   * attempt, up to the maximum.
+   */
   private static final int FIRST_SINGLE_KEYS = 4;
 
   private static final int SINGLE_KEYS_MAX = 64;

@@ -50,8 +50,8 @@ final class RocksDbSettings implements AutoCloseable {
   private static final long BYTES_PER_SYNC = 1 << 20;
 
   /**
-   * Limits background writes, so that the disk is free for the consensus log for most of every
-   * tenth of a second.
+   * The rate limit for background writes. It leaves the disk free for the consensus log during most
+   * of every 100 ms.
    */
   private static final long BACKGROUND_BYTES_PER_SECOND = 128 << 20;
 
@@ -126,9 +126,9 @@ final class RocksDbSettings implements AutoCloseable {
             .setAtomicFlush(true)
             .setParanoidChecks(true)
             .setMaxBackgroundJobs(2)
-            .setAllowConcurrentMemtableWrite(false) // there is one writer
-            .setAvoidFlushDuringShutdown(true) // close is not a barrier
-            .setMaxBgErrorResumeCount(0) // a failure is final (S7)
+            .setAllowConcurrentMemtableWrite(false) // There is only one writer.
+            .setAvoidFlushDuringShutdown(true) // Close does not make commits durable.
+            .setMaxBgErrorResumeCount(0) // A failure is final (S7).
             .setRateLimiter(limiter)
             .setBytesPerSync(BYTES_PER_SYNC)
             .setMaxOpenFiles(openFilesMax + OTHER_FILES)
@@ -146,7 +146,8 @@ final class RocksDbSettings implements AutoCloseable {
             .setExclusiveManualCompaction(false)
             .setAllowWriteStall(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
-            .setCanceled(false); // a merge that begins without the flag cannot be cancelled
+            // A merge can be cancelled only if this flag is set up before it begins.
+            .setCanceled(false);
   }
 
   static long writeBufferBytes(long memoryBytesMax) {
@@ -169,7 +170,8 @@ final class RocksDbSettings implements AutoCloseable {
         .setTableFormatConfig(blocks)
         .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES_MAX)
         .setMaxWriteBufferNumber(2)
-        // Tables of few keys that change often fill more slowly, and the arena grows in eighths.
+        // Tables with few, frequently changed keys get a smaller buffer: they fill it slowly, and
+        // its arena grows in steps of an eighth.
         .setWriteBufferSize(
             table.keys() == KeyOrder.ASCENDING
                 ? writeBufferBytes

@@ -21,7 +21,7 @@ final class RocksDbView implements StorageView {
   private final ReadOptions reads;
   private final Pins pins = new Pins(this::free);
 
-  /** Takes over a pin of the engine. */
+  /** Creates a view that owns one pin of the engine. */
   RocksDbView(RocksDbEngine engine, RocksDB database) {
     this.engine = engine;
     this.database = database;

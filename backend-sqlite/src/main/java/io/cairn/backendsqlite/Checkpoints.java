@@ -75,7 +75,7 @@ final class Checkpoints implements AutoCloseable {
     long[] log = writer.numbers("PRAGMA wal_checkpoint(NOOP)", 3);
     long bytes = log[1] * SqliteFile.PAGE_BYTES;
     if (bytes <= LOG_BYTES_MAX) {
-      nextAttemptBytes = LOG_BYTES_MAX; // the log may have started again
+      nextAttemptBytes = LOG_BYTES_MAX; // SQLite may have restarted the log.
     }
     if (bytes > nextAttemptBytes) {
       run("RESTART");
@@ -126,7 +126,8 @@ final class Checkpoints implements AutoCloseable {
     } catch (SQLException e) {
       failure = SqliteFailures.of("copy the log into the file", directory, e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // never happens; a commit would find the log growing
+      // This thread is never interrupted. If it were, commits would notice the growing log.
+      Thread.currentThread().interrupt();
     }
   }
 

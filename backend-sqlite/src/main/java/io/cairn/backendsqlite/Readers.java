@@ -5,9 +5,9 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The sessions of views: a few idle ones are kept, and their number is bounded. */
+/** The pool of sessions for views. It keeps a few idle sessions, and limits the total number. */
 final class Readers implements AutoCloseable {
-  /** Each has its own file handles and cache. */
+  /** The maximum number of sessions. Each session has its own file handles and cache. */
   static final int SESSIONS_MAX = 256;
 
   private static final int KEPT_MAX = 4;
@@ -29,7 +29,7 @@ final class Readers implements AutoCloseable {
     boolean begun = false;
     try {
       session.run("BEGIN");
-      // A transaction gets its state with its first read.
+      // SQLite takes the snapshot of a transaction at its first read.
       session.run("SELECT 1 FROM sqlite_schema LIMIT 1");
       begun = true;
       return session;

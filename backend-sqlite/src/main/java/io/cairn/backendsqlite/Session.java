@@ -72,9 +72,9 @@ final class Session implements AutoCloseable {
   }
 
   /**
-   * Runs a statement whose text is not repeated. It also completes statements that do part of their
-   * work per row: if the rows of a prepared statement have no columns, the driver stops after the
-   * first row.
+   * Runs a statement without preparing or caching it. Use this for statements that do their work
+   * row by row without returning columns: the driver stops a prepared statement of that kind after
+   * the first row.
    */
   void runOnce(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {

@@ -21,7 +21,7 @@ public final class SqliteBackend implements StorageBackend {
           "a single SQLite file; the easiest to inspect with other tools",
           List.of(DURABLE));
 
-  /** Creates the backend; does nothing else. */
+  /** Creates the backend. The constructor has no side effects. */
   @Inject
   public SqliteBackend() {}
 

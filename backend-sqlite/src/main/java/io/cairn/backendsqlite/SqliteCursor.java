@@ -28,7 +28,7 @@ final class SqliteCursor implements Cursor {
   private @Nullable ResultSet rows;
   private Position position;
 
-  /** Takes over a pin of the view. */
+  /** Creates a cursor that owns one pin of the view. */
   SqliteCursor(SqliteView view, Table table, Bytes from, Bytes to, boolean reverse) {
     this.view = view;
     this.table = table;

@@ -9,7 +9,7 @@ import org.sqlite.SQLiteException;
 
 /** Translates SQLite's errors for operators. */
 final class SqliteFailures {
-  /** The low byte is the primary code, the rest has details. */
+  /** The mask for SQLite's primary result code, which is the low byte of an extended code. */
   private static final int PRIMARY_CODE = 0xff;
 
   private static final int BUSY = 5;

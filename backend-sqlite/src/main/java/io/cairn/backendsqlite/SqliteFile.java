@@ -15,9 +15,9 @@ import java.util.Properties;
 import org.sqlite.JDBC;
 
 /**
- * The data file of an engine: its format, and opening it.
+ * The data file of an engine. This class defines its format and opens it.
  *
- * <p>Pages of 8 KiB took 1.7 us of CPU per record of 300 bytes where those of 4 KiB took 2.4.
+ * <p>A record of 300 bytes takes 1.7 us of CPU with pages of 8 KiB, and 2.4 us with pages of 4 KiB.
  * Support for releasing free pages ({@code auto_vacuum=INCREMENTAL}) has no measurable cost.
  */
 final class SqliteFile implements AutoCloseable {
@@ -36,7 +36,7 @@ final class SqliteFile implements AutoCloseable {
   private final Path directory;
   private final long memoryBytesMax;
 
-  /** SQLite itself would let any number of engines share the file. */
+  /** The directory lock. SQLite itself would let any number of engines share the file. */
   private final DirectoryLock lock;
 
   private SqliteFile(Path directory, long memoryBytesMax, DirectoryLock lock) {
@@ -45,7 +45,7 @@ final class SqliteFile implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Locks the directory; sessions open its file. */
+  /** Locks the directory. The file itself is opened by each session. */
   static SqliteFile lock(Path directory, long memoryBytesMax) {
     return new SqliteFile(directory, memoryBytesMax, DirectoryLock.acquire(directory));
   }
@@ -151,7 +151,7 @@ final class SqliteFile implements AutoCloseable {
   }
 
   private Session connect() throws SQLException {
-    // As a URI, so that the driver interprets no character of the path.
+    // Use a URI, so that the driver does not interpret special characters in the path.
     String url = JDBC.PREFIX + directory.toAbsolutePath().resolve(DATA).toUri();
     Session session = new Session(JDBC.createConnection(url, new Properties()));
     boolean complete = false;
@@ -169,7 +169,7 @@ final class SqliteFile implements AutoCloseable {
   }
 
   private static void setCache(Session session, long bytes) throws SQLException {
-    session.run("PRAGMA cache_size=-" + (bytes >> 10)); // negative means KiB
+    session.run("PRAGMA cache_size=-" + (bytes >> 10)); // A negative cache size is in KiB.
   }
 
   /** The size of the file and its log. */

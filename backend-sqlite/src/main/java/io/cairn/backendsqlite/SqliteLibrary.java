@@ -11,11 +11,11 @@ import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
 /**
- * The native library: loaded from {@code java.library.path} if it is there, otherwise unpacked once
- * into a directory of the member.
+ * Loads the native library from {@code java.library.path}, or else unpacks it once into a directory
+ * of the member.
  *
- * <p>The driver's own loader would unpack it into the temporary directory at every start. Only
- * system properties change that.
+ * <p>The driver's own loader would unpack it into the temporary directory at every start, and can
+ * be configured only by system properties.
  */
 final class SqliteLibrary {
   private static final String PATH_PROPERTY = "org.sqlite.lib.path";

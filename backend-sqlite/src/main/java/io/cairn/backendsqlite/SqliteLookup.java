@@ -16,7 +16,10 @@ import java.util.Map;
  * finding a key.
  */
 final class SqliteLookup {
-  /** Bounds the values that are held until they can be reported in order. */
+  /**
+   * The maximum number of keys per statement. It bounds the values that are buffered to be reported
+   * in order.
+   */
   private static final int KEYS_AT_ONCE = 16;
 
   private final Session session;
@@ -48,7 +51,8 @@ final class SqliteLookup {
                 + " WHERE k IN (?"
                 + ", ?".repeat(count - 1)
                 + ")";
-    Map<Bytes, Bytes> values = new HashMap<>(); // only used for look-ups, never iterated
+    // This map is used only for lookups, so its order does not matter.
+    Map<Bytes, Bytes> values = new HashMap<>();
     PreparedStatement statement = session.borrow(sql);
     for (int i = 0; i < count; i++) {
       statement.setBytes(i + 1, SqliteWriter.array(keys.get(first + i)));

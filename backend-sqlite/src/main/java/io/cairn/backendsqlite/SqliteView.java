@@ -16,7 +16,7 @@ final class SqliteView implements StorageView {
   private final Session session;
   private final Pins pins = new Pins(this::release);
 
-  /** Takes over a pin of the engine. */
+  /** Creates a view that owns one pin of the engine. */
   SqliteView(SqliteEngine engine) throws SQLException {
     this.engine = engine;
     session = engine.readers().begin();

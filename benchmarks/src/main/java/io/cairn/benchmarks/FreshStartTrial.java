@@ -18,7 +18,10 @@ final class FreshStartTrial implements Trial {
   private static final Set<Kind> LOADED =
       EnumSet.of(Kind.FIRST, Kind.SECOND, Kind.GETSECOND, Kind.STOP);
 
-  /** The number is small, because the keys are written before each measured start. */
+  /**
+   * The number of keys for the read rows. It is small, because the keys are written before each
+   * measured start.
+   */
   private static final int GET_KEYS = 10_000;
 
   @Override

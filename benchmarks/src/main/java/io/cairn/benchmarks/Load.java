@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Puts load on any endpoint of etcd's API and prints the measurements. */
+/** Generates load on any endpoint of etcd's API and prints the measurements. */
 @Command(
     name = "compare load",
     description = "Generates load on an etcd API endpoint.",

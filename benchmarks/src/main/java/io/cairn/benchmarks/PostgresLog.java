@@ -19,7 +19,7 @@ record PostgresLog(String url) {
   private static final String URL_FLAG = "--postgres-url";
   private static final Pattern RATE = Pattern.compile("tps = (\\d+)");
 
-  /** This includes the time in which pgbench opens its connections. */
+  /** The duration of a pgbench run, including the time to open its connections. */
   private static final int PGBENCH_SECONDS = 6;
 
   /** The database that a contender's flags name, if any. */
@@ -46,7 +46,10 @@ record PostgresLog(String url) {
     execute("DROP SCHEMA IF EXISTS " + schema + " CASCADE");
   }
 
-  /** Measures commits of one row each, which limit any design with a commit per write. */
+  /**
+   * Measures the rate of single-row commits, which is the upper bound for any design that commits
+   * once per write.
+   */
   String singleRowCommits() throws IOException {
     String schema = "comparison_" + ProcessHandle.current().pid();
     execute("CREATE SCHEMA " + schema + " CREATE TABLE kv (id bigserial PRIMARY KEY, value text)");

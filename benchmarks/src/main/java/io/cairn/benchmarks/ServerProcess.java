@@ -56,7 +56,7 @@ final class ServerProcess implements AutoCloseable {
   private final Duration roundTrip;
   private final List<MemberProcess> members = new ArrayList<>();
   private final Thread guard = new Thread(this::killAndDelete);
-  private volatile @Nullable MemberProcess joiner; // Also read by the shutdown hook.
+  private volatile @Nullable MemberProcess joiner; // The shutdown hook also reads this field.
   private @Nullable String token; // The token of the load's user, while authentication is enabled.
 
   private ServerProcess(Contender contender, Trial.Settings settings, boolean slowSync)

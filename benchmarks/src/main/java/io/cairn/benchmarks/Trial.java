@@ -40,7 +40,7 @@ interface Trial {
   /** Returns those of {@code rows} that this trial measures. */
   List<Row> of(List<Row> rows);
 
-  /** Measures {@code rows} once. */
+  /** Measures each of {@code rows} once. */
   void run(Contender contender, List<Row> rows, Settings settings, BiConsumer<Row, Sample> results)
       throws IOException, InterruptedException;
 

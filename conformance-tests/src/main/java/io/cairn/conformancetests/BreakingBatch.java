@@ -6,8 +6,8 @@ import java.util.AbstractList;
 import java.util.List;
 
 /**
- * A batch that throws or blocks while the engine reads it. That is the only way to fail or
- * interrupt a commit that works for every engine.
+ * A batch that throws or blocks while the engine reads it. This is the only way to fail or
+ * interrupt a commit on any engine.
  */
 final class BreakingBatch extends AbstractList<Mutation> {
   /** The exception that such a batch throws. */

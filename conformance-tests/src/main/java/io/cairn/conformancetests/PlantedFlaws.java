@@ -9,10 +9,10 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Selects the flaws with which a run checks whether a kit detects them.
+ * Selects the flaws that a run plants to check that a kit detects them.
  *
- * <p>Every run draws a few flaws, from the same source as {@link Seeds}; {@code -Dcairn.flaws=all}
- * tries every one, and {@code -Dcairn.flaws=A,B} those two.
+ * <p>Every run draws a few flaws, from the same source as {@link Seeds}. {@code -Dcairn.flaws=all}
+ * tries every flaw, and {@code -Dcairn.flaws=A,B} tries only the named ones.
  */
 public final class PlantedFlaws {
   private PlantedFlaws() {}

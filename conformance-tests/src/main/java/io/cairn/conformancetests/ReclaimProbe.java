@@ -29,12 +29,12 @@ final class ReclaimProbe {
   private static final double BLOCKED_SHARE = 0.8;
   private static final Duration BETWEEN_OPERATIONS = Duration.ofMillis(1);
 
-  /** The shortest stall that counts if the thread waited for a JVM lock. */
+  /** The shortest stall that counts as blocking if the thread waited for a JVM lock. */
   private static final Duration WAIT_MIN = Duration.ofMillis(20);
 
   /**
-   * The shortest stall that counts without a wait for a JVM lock. A wait for a native lock cannot
-   * be distinguished from a busy machine.
+   * The shortest stall that counts as blocking otherwise. It is longer, because a wait for a native
+   * lock looks like a busy machine.
    */
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 

@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Engines of several backends that do the same work.
+ * Runs the same work on engines of several backends.
  *
- * <p>After a reopen, each engine may have lost a different number of its last batches; these are
- * committed again, as the consensus log does.
+ * <p>After a reopen, each engine may have lost a different number of its last batches. These
+ * batches are committed again, as the consensus log would do.
  */
 final class SideBySide {
   private static final long MEMORY_BYTES_MAX = 4 << 20;

@@ -580,8 +580,8 @@ public abstract class StorageConformance extends StorageContentRules {
   }
 
   /**
-   * Whether a thread terminates by itself. A thread that is waiting at 100 consecutive checks is
-   * assumed to wait for the test. Shorter waits, such as for class loading, are ignored.
+   * Whether a thread terminates without help. A thread that is waiting at 100 consecutive checks is
+   * assumed to be blocked by the test. Shorter waits, such as for class loading, are ignored.
    */
   private static boolean ends(Thread thread) {
     try {

@@ -23,7 +23,10 @@ import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.KeyRange;
 
-/** The metrics of a kernel under etcd's names, read from its parts on request. */
+/**
+ * Reports the metrics of a kernel under etcd's names. The values are read from its components at
+ * each scrape.
+ */
 @ThreadSafe
 record KernelMetrics(
     KernelOptions options,

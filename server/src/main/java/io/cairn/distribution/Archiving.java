@@ -23,7 +23,9 @@ import java.util.concurrent.TimeoutException;
 
 /** Starts and stops the continuous backup of a member. */
 final class Archiving {
-  /** The timeout of one request. An object of the usual size then needs at least 200 KiB/s. */
+  /**
+   * The timeout of one request. It allows an object of the usual size to be uploaded at 200 KiB/s.
+   */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
   /** How long a stopping member waits for the upload of its last changes. */

@@ -24,8 +24,9 @@ record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assemb
   }
 
   /**
-   * Creates an assembler that accepts the options of the plugins on the class path. A component
-   * that provides the server names its own plugins only after the options have been read.
+   * Creates an assembler that accepts the options of the plugins on the class path. It is for
+   * components that provide the server, whose own plugins are known only after the options have
+   * been read.
    */
   static Assembler of(Main.Assembly assembly) {
     return new Assembler(

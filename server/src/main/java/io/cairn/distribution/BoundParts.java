@@ -66,7 +66,7 @@ final class BoundParts {
 
   /** The listed plugins, and a plugin for each bound part that none of them creates. */
   Plugins plugins() {
-    // HttpModule and HttpApiModule list the same plugin.
+    // Remove duplicates, because HttpModule and HttpApiModule list the same plugin.
     Map<String, Plugin> distinct = new TreeMap<>();
     listed
         .get()

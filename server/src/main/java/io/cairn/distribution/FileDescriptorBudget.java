@@ -24,7 +24,7 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
    */
   private static final int LOG = 48;
 
-  /** One engine serves while the next one is built from a snapshot. */
+  /** The number of engines that may be open: one serves while the next is built from a snapshot. */
   private static final int ENGINES = 2;
 
   /**
@@ -38,7 +38,9 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   /** Outgoing peer connections: three per member, plus attempts to reach a new address. */
   private static final int DIALED = 32;
 
-  /** Three connections per peer in a cluster of five, doubled for reconnects. */
+  /**
+   * The minimum for peer connections: three per peer in a cluster of five, doubled for reconnects.
+   */
   private static final int PEERS_MIN = 24;
 
   private static final int PEERS_MAX = 256;

@@ -242,7 +242,8 @@ final class MemberParts implements PluginContext {
       created.put(kind, null);
       created.put(kind, creation.get());
     }
-    // A plugin that asks for parts of its own kind gets none, because they do not exist yet.
+    // A plugin that asks for parts of its own kind gets an empty list, because they do not exist
+    // yet.
     return (List<T>) Objects.requireNonNullElse(created.get(kind), List.of());
   }
 

@@ -73,7 +73,8 @@ final class PeerUrlMatch {
     if (host != null) {
       return uri.getScheme() + "://" + resolver.resolve(host) + ":" + uri.getPort();
     }
-    // Java finds no host in 'http://etcd_1:2380', though containers have such names.
+    // Parse the authority here, because Java finds no host in 'http://etcd_1:2380', although
+    // containers have such names.
     String authority = String.valueOf(uri.getRawAuthority());
     int colon = authority.lastIndexOf(':');
     return colon < 1 || !url.startsWith("http")

@@ -146,7 +146,7 @@ final class RegistryDiscovery implements AutoCloseable {
             .setSortTarget(RangeRequest.SortTarget.CREATE)
             .setSortOrder(RangeRequest.SortOrder.ASCEND);
     if (isPrefix) {
-      // Keys end in a slash here, and the next byte after it is '0'.
+      // The prefix ends with '/', and the next byte value is '0'.
       request.setRangeEnd(ByteString.copyFrom(key.substring(0, key.length() - 1) + "0", UTF_8));
     }
     return call(stub -> stub.range(request.build()));

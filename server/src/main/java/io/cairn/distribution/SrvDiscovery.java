@@ -81,7 +81,8 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
-    // Version 0.1.0 always derives ids from the domain, and may be among the founders.
+    // Release 0.1.0 always derives IDs from the domain, and one of the founders may run that
+    // release.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new DiscoveredOrigin(
         self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));

@@ -132,7 +132,8 @@ public final class CertificateAuthority {
             .signedBy(issuer, new KeyPair(material.certificate().getPublicKey(), material.key()));
     List<X509Certificate> chain = new ArrayList<>(List.of(certificate));
     if (!issuer.equals(issuerOf(material.certificate()))) {
-      chain.addAll(material.chain()); // Peers trust only the root above this CA.
+      // Include the CA's own chain, because peers trust only the root above this CA.
+      chain.addAll(material.chain());
     }
     return new KeyMaterial(keys.getPrivate(), chain);
   }

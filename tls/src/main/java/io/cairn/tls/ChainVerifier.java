@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * intermediates does not matter, and unneeded ones are ignored. An instance serves one search.
  */
 final class ChainVerifier {
-  /** Go's bound on the issuers that one search tries, each at the cost of a signature check. */
+  /**
+   * The maximum number of issuers that one search tries, as in Go. Each costs a signature check.
+   */
   static final int CANDIDATES_MAX = 100;
 
   /** Bounds the product of names and name constraints, over all chains of one search. */
@@ -44,7 +46,9 @@ final class ChainVerifier {
     }
   }
 
-  /** How far a failed path got. The operator is told about the one that got furthest. */
+  /**
+   * How far the verification of a failed path got. The error reports the path that got furthest.
+   */
   private enum Progress {
     NO_ISSUER,
     WRONG_SIGNATURE,

@@ -92,7 +92,7 @@ record PemFile(Path path, String content) {
     return TrustedCas.of(certificates(), "'" + path + "'");
   }
 
-  /** The Base64 of each certificate in a file that may contain anything else. */
+  /** Returns the Base64 of each certificate in the file, and ignores all other content. */
   List<String> certificateBlocks() {
     return CERTIFICATE.matcher(content).results().map(block -> block.group(1)).toList();
   }

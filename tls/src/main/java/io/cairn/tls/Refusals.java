@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Builds the reasons for which certificates are refused. A reason begins with etcd's wording, for
- * which operators search, and ends with the remedy. Names come from the remote side, so they are
- * shortened.
+ * Builds the messages for refused certificates. Each begins with etcd's wording, which operators
+ * search for, and ends with the remedy. Names come from the remote side, so they are truncated.
  */
 final class Refusals {
   private static final int NAME_CHARS_MAX = 256;

@@ -11,8 +11,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the member's only certificate, whatever its key usage and whichever CAs the remote side
- * requests. The remote log then says why this certificate is refused, not that there was none.
+ * Presents the member's only certificate, regardless of its key usage and of the CAs that the
+ * remote side requests. The remote log then shows why the certificate was refused, instead of
+ * reporting that there was none.
  */
 final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";

@@ -118,7 +118,7 @@ record SslContextFactory(
       // The peer port serves its HTTP endpoints over HTTP/1.1 only, and members offer only h2.
       List<String> preferred =
           role == Role.CLIENT_LISTENER ? List.of(HTTP2, HTTP1) : List.of(HTTP1, HTTP2);
-      // An empty result continues without a protocol; the JDK's default would refuse such clients.
+      // An empty result means no ALPN protocol. The JDK's default would refuse such clients.
       engine.setHandshakeApplicationProtocolSelector(
           (_, offered) -> preferred.stream().filter(offered::contains).findFirst().orElse(""));
     }

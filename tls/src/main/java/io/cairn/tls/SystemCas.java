@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class SystemCas implements TrustedCas {
   private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
-  /** Distributions keep their bundle at one of these paths. The first readable one counts. */
+  /**
+   * The paths at which Linux distributions keep their CA bundle. The first readable one is used.
+   */
   private static final List<String> BUNDLES =
       List.of(
           "/etc/ssl/certs/ca-certificates.crt",
@@ -39,12 +41,13 @@ final class SystemCas implements TrustedCas {
           "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
           "/etc/ssl/cert.pem");
 
-  /** All files in all of these directories count. */
+  /** The directories of CA certificates. All files in all of them are used. */
   private static final List<String> DIRECTORIES = List.of("/etc/ssl/certs", "/etc/pki/tls/certs");
 
   private final Map<String, String> environment;
 
-  // Read by the threads of handshakes. Two that find it unset both load the same CAs.
+  // The loaded CAs, read by handshake threads. Two threads that find it unset both load the same
+  // CAs.
   private volatile @Nullable Loaded loaded;
 
   /** The CAs, and why files were skipped. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 public final class CallDeadlines {
-  /** The minimum time between two scans, and therefore the most that a call can end late. */
+  /** The minimum time between two scans. A call can exceed its deadline by at most this time. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final EventExecutor loop;

@@ -45,7 +45,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    */
   private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Replaces the list of actions once the call has ended. */
+  /** The marker that replaces the list of actions once the call has ended. */
   private static final EndAction ENDED = new EndAction(() -> {}, null);
 
   public final ServerCall<Bytes, Reply> call;
@@ -54,7 +54,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   public final Caller caller;
   private final MemoryAccount memory;
 
-  /** The link of the {@link LoopQueue}, which owns this field. */
+  /** The next call in the {@link LoopQueue}. Only the queue uses this field. */
   @Nullable EventLoopCall nextInQueue;
 
   /**
@@ -221,9 +221,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Starts the check for a stalled client, after a part of a large response has been sent. From now
-   * on {@code client} keeps the memory only while it reads, or while no other call needs the
-   * memory.
+   * Starts the check for a stalled client, after a part of a large response has been sent. If
+   * {@code client} stops reading while other calls need the memory, it loses its reservation.
    */
   public final void checkThatTakes(ResponseClient client) {
     if (stalledCheck == null && !ended()) {
@@ -243,7 +242,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    */
   public final void cutOff(ResponseClient client) {
     run(() -> close(StatusMapping.of(new Reason.ResponsesExhausted())));
-    // A status alone would be queued after the response, which would stay in memory.
+    // Reset the stream. A status would be queued after the response, which would then stay in
+    // memory.
     loop.execute(client::cutOff);
     account().end();
   }
@@ -373,8 +373,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * The status code of a call that its client has abandoned. The code matters because operators are
-   * alerted by many exceeded deadlines, but not by many cancellations.
+   * Returns the status code to record for a call that its client has abandoned. The code matters
+   * because exceeded deadlines trigger alerts, and cancellations do not.
    */
   private Status.Code codeWithoutResponse() {
     return call instanceof CallDeadlines.Timed timed && timed.remainingNanos() < DEADLINE_NANOS

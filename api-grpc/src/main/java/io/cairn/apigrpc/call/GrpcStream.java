@@ -31,7 +31,8 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
   private final Attributes attributes;
   private final RequestHeaders headers;
 
-  // Both are null while the call is being created, and if it was refused during creation.
+  // The call. This field and the next are null while the call is being created, and if it was
+  // refused during creation.
   private @Nullable EventLoopCall call;
   private @Nullable RequestReader requests;
 

@@ -32,9 +32,8 @@ public final class LoopQueue implements Runnable, Executor {
   private final EventExecutor loop;
 
   /**
-   * The call added last, linked to the one before it, and so on. Written by all adding threads and
-   * by the loop, which takes all calls; the compare-and-set publishes the fields that were written
-   * to the call before.
+   * The head of a linked list of calls, newest first. Adding threads push calls, and the loop takes
+   * the whole list. The compare-and-set publishes earlier writes to the call's fields.
    */
   private final AtomicReference<@Nullable EventLoopCall> newest = new AtomicReference<>();
 

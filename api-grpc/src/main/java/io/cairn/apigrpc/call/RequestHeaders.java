@@ -18,7 +18,9 @@ public final class RequestHeaders implements RequestMetadata.Headers {
   private static final String GRPC = GrpcHeaders.CONTENT_TYPE;
   private static final String[] NONE = {};
 
-  /** A timeout this short has passed before a call could begin, so the call must have no effect. */
+  /**
+   * A timeout up to this value expires before the call can begin, so the call must have no effect.
+   */
   private static final long EXPIRED_NANOS = 1_000;
 
   private String method = "";

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 public final class RequestReader {
-  /** The bytes that a client may send on a call without admission. A small request fits. */
+  /**
+   * The number of bytes that a client may send on a call before its request is admitted. A small
+   * request fits.
+   */
   public static final int WINDOW_BYTES = RequestMemoryLimiter.SMALL_BYTES + 1024;
 
   /** The highest possible compression ratio. */
@@ -55,7 +58,7 @@ public final class RequestReader {
   /** The reservation of the first buffered message, if that is large. */
   private RequestMemoryLimiter.@Nullable Place place;
 
-  /** Whether the call has taken ownership of the reservation. */
+  /** Whether the call has taken ownership of the memory reservation. */
   private boolean isPlaceHeld;
 
   /** Checks the progress of an admitted request until the client has sent all of it. */

@@ -226,10 +226,10 @@ public final class StatusMapping {
   }
 
   /**
-   * The {@code cancel_reason} for a watcher that could not be created or has ended.
+   * Returns the {@code cancel_reason} for a watcher that could not be created or has ended.
    *
-   * <p>Refusals of access control appear as Go prints a status. As in etcd, any refusal without its
-   * own form appears as "permission denied".
+   * <p>Access control errors are formatted like a gRPC status in Go. As in etcd, a refusal that has
+   * no specific text is reported as "permission denied".
    */
   public static String watchCancelReason(Reason reason) {
     return switch (reason) {
@@ -283,8 +283,8 @@ public final class StatusMapping {
   }
 
   /**
-   * Whether the member refuses every call for {@code reason}, or every call with such metadata.
-   * etcd decides that before it calls a service, so the status code is the same for all services.
+   * Whether {@code reason} applies to every call, or to every call with the same metadata. etcd
+   * checks this before it calls a service, so the status code is the same for all services.
    */
   public static boolean concernsEveryCall(Reason reason) {
     return reason instanceof Reason.NotSupportedForLearner
@@ -324,12 +324,12 @@ public final class StatusMapping {
             + ")");
   }
 
-  /** A call that takes one request ended without any. */
+  /** The status for a call that needs one request but ended without a request. */
   public static Status noRequest() {
     return Status.INTERNAL.withDescription("the call ended without a request");
   }
 
-  /** A call that takes one request got another one. */
+  /** The status for a call that needs one request but received a second request. */
   public static Status moreThanOneRequest() {
     return Status.INTERNAL.withDescription("the call has more than one request");
   }
@@ -373,7 +373,7 @@ public final class StatusMapping {
         "grpc: Decompressor is not installed for grpc-encoding \"" + name + "\"");
   }
 
-  /** The first byte of a message is not one that the call's encoding allows. */
+  /** The status for a message whose first byte is not valid for the call's encoding. */
   static Status unknownMessageFormat(int format) {
     return Status.INTERNAL.withDescription("grpc: received unexpected payload format " + format);
   }

@@ -52,12 +52,12 @@ public final class ResponseMemoryLimiter {
 
   static final int WAITING_MAX = 1024;
 
-  /** A single response may take this multiple of the budget if it is the only one. */
+  /** If only one response is in flight, it may use this multiple of the budget. */
   private static final int SOLE_RESPONSE_FACTOR = 2;
 
   private static final long WAIT_SECONDS = 10;
 
-  /** The most responses that are sent in parts at once, however large the budget. */
+  /** The maximum number of responses that are sent in parts at once, however large the budget. */
   private static final int SLOTS_MAX = 16;
 
   private final long capacity;
@@ -87,7 +87,7 @@ public final class ResponseMemoryLimiter {
     private final Account account;
     private final long bytes;
 
-    /** Whether the timeout restarts as long as other calls release memory. */
+    /** Whether the wait timeout restarts whenever another call releases memory. */
     private final boolean patient;
 
     private final CompletableFuture<Void> outcome = new CompletableFuture<>();
@@ -169,7 +169,8 @@ public final class ResponseMemoryLimiter {
     @Override
     public CompletionStage<Void> await(long bytesMin) {
       giveBackAll();
-      // A read that ran out of memory would usually do so again after only a small increase.
+      // Ask for much more, because after a small increase the read would usually run out of memory
+      // again.
       long wanted = Math.min(2 * bytesMin, SOLE_RESPONSE_FACTOR * capacity);
       Waiting line = new Waiting(this, wanted, true);
       synchronized (ResponseMemoryLimiter.this) {

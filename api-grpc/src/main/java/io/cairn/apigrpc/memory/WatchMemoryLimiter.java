@@ -42,10 +42,13 @@ public final class WatchMemoryLimiter {
 
   static final int PIECE_BYTES_MAX = 64 * 1024;
 
-  /** The free budget is divided into this number of pieces. */
+  /** One piece of output may use at most 1/SHARES of the free budget. */
   private static final int SHARES = 256;
 
-  /** How long a stream may keep its events while others wait: enough for a client that reads. */
+  /**
+   * How long a stream may keep its events in memory while other streams wait. A client that is
+   * reading needs less time.
+   */
   static final long HOLD_MILLIS = 250;
 
   private final long pieceBytesMax;
@@ -61,7 +64,7 @@ public final class WatchMemoryLimiter {
   // Guarded by this.
   private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
 
-  /** The events in memory, the longest held ones first. */
+  /** The events that are held in memory, oldest first. */
   private final SequencedSet<Events> held = new LinkedHashSet<>();
 
   private final ArrayDeque<Events> waiting = new ArrayDeque<>();

@@ -19,7 +19,7 @@ public final class CallMetrics implements MetricSource {
     0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
   };
 
-  /** The streams whose failures etcd counts, with their label values. */
+  /** The streaming methods whose failures etcd counts, with their label values. */
   private static final Map<String, String> STREAMS =
       Map.of(
           "etcdserverpb.Watch/Watch", "watch",

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** Counts calls by the API version that clients send. */
 @ThreadSafe
 public final class ClientVersions {
-  /** Clients may send any string. Further versions beyond this number count as {@link #OTHER}. */
+  /**
+   * The maximum number of distinct versions, since clients may send any string. Further versions
+   * count as {@link #OTHER}.
+   */
   private static final int VERSIONS_MAX = 32;
 
   private static final String UNKNOWN = "unknown";

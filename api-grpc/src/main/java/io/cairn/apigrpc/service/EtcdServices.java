@@ -35,7 +35,7 @@ public final class EtcdServices {
 
   private EtcdServices() {}
 
-  /** All services, over {@code store}. */
+  /** Returns all services, backed by {@code store}. */
   public static List<ServerServiceDefinition> of(StoreService store, CallEnvironment environment) {
     environment.serve(store);
     return List.of(

@@ -14,8 +14,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 
 /**
- * A watch stream for a {@code HttpFrontend}, which writes complete messages itself and bounds the
- * ones that wait for its clients.
+ * A watch stream for an {@code HttpFrontend}. The frontend writes complete messages, and limits how
+ * many are queued for its clients.
  */
 public final class GatewayWatchCall extends WatchStreamCall {
   private final WatchMetrics.StreamTimes times;

@@ -54,7 +54,7 @@ final class HealthCalls {
       ClusterService cluster, Caller caller) {
     // Credentials do not matter here, not even invalid ones.
     Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
-    // This is the cheapest call that a learner refuses.
+    // Probe the member with the cheapest call that a learner refuses.
     return cluster
         .list(anonymous, false)
         .thenApply(members -> ServingStatus.SERVING)
@@ -91,7 +91,7 @@ final class HealthCalls {
         close(StatusMapping.moreThanOneRequest());
         return;
       }
-      // Only the empty name is known. Other names are not kept, because they could be long.
+      // Only the empty service name exists. Do not store other names, because they could be long.
       service = HealthMessages.service(message).isEmpty() ? "" : "unknown";
     }
 

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes methods in gRPC's terms. The transports pass messages as they are: a request is its
- * bytes, which the call decodes, and a response writes itself.
+ * Creates gRPC method descriptors whose marshallers do not convert messages. A request is passed as
+ * bytes, which the call decodes, and a response encodes itself.
  */
 public final class MessageMarshallers {
   private static final Marshaller<Reply> REPLY =
@@ -26,8 +26,9 @@ public final class MessageMarshallers {
   private MessageMarshallers() {}
 
   /**
-   * The descriptor of a method, whose calls find their counters in it. A compressed request is
-   * inflated to one byte more than {@code messageBytesMax} at most, which makes its call refuse it.
+   * Returns the descriptor of a method, which also holds the method's counters. A compressed
+   * request is inflated to at most {@code messageBytesMax} + 1 bytes, so that the call can detect
+   * an oversized request.
    */
   public static MethodDescriptor<Bytes, Reply> descriptor(
       String path, MethodType type, @Nullable MethodMetrics metrics, int messageBytesMax) {

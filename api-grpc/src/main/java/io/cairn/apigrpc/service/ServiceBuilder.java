@@ -53,8 +53,8 @@ public final class ServiceBuilder {
   }
 
   /**
-   * Adds a method with one request and one response, which may come much later. When the transport
-   * drains, the client is told to use another member.
+   * Adds a unary method whose response may take arbitrarily long. When the transport drains, the
+   * client is told to use another member.
    */
   <Q, R> ServiceBuilder waiting(
       String name,
@@ -92,7 +92,7 @@ public final class ServiceBuilder {
   }
 
   private static EventLoopCall began(EventLoopCall call) {
-    // A second request is never served. It is requested only to detect it.
+    // Request two messages only to detect a second request, which is an error.
     call.call.request(2);
     return call;
   }

@@ -54,8 +54,8 @@ final class StreamedResponse {
   private long left;
 
   /**
-   * The failure that stopped the parts. Once it is set, {@link #fill} is the number of bytes to
-   * fill.
+   * The failure that interrupted the response, or null. Once it is set, {@link #fill} is the number
+   * of filler bytes to send.
    */
   private @Nullable Throwable failure;
 

@@ -41,7 +41,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** The memory for the futures and queue entries of a request in the store. */
   private static final int PENDING_BYTES = 512;
 
-  /** A request of up to this size is charged only if the store does not respond at once. */
+  /** A request of up to this size is charged only if the store does not respond immediately. */
   private static final int COVERED_BYTES = 256;
 
   /**
@@ -52,7 +52,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   private final UnaryMethod<Q, R> method;
 
-  /** Whether the response may take any time, as that of a lock does. */
+  /** Whether the call may wait indefinitely for its response, as a lock request does. */
   private final boolean isWaiting;
 
   /** Null while the charge of the stream covers the request. */
@@ -65,7 +65,9 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** The reservation of a large request. The loop sets it before it calls the store. */
   private RequestMemoryLimiter.@Nullable Place place;
 
-  /** Whether the store has the request, which it keeps until it responds. */
+  /**
+   * Whether the request has been passed to the store, which keeps it in memory until it responds.
+   */
   private boolean asked;
 
   /**
@@ -94,7 +96,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public boolean hold(RequestMemoryLimiter.Place theOneRequest) {
-    // A waiting call would block the large requests of all other clients with its reservation.
+    // A waiting call must not keep a reservation, which would block the large requests of all other
+    // clients.
     if (place != null || isWaiting) {
       return false;
     }

@@ -28,7 +28,7 @@ final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchOutput output;
   private final WatchMetrics.StreamTimes times;
 
-  /** The number of handled requests. One further request may be read for each. */
+  /** The number of requests handled so far. Each allows one more request to be read. */
   private int requestsTaken;
 
   WatchCall(

@@ -19,7 +19,7 @@ import java.util.List;
 @OnLane("event loop of the connection")
 final class WatchFrame {
 
-  /** Everything but the events. */
+  /** The bytes of the message before its events. */
   private final byte[] head;
 
   private final long eventBytes;

@@ -30,8 +30,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   private @Nullable WatchStream stream;
 
   /**
-   * True from the first of several wake-ups until the loop has seen them. Set by any thread,
-   * cleared by the loop.
+   * Whether the call is queued on the loop, which coalesces wake-ups. Set by any thread, cleared by
+   * the loop.
    */
   private final AtomicBoolean queued = new AtomicBoolean();
 
@@ -103,8 +103,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
 
   @Override
   public final void takeDelivery() {
-    // This is cleared before the store is asked for messages, so that a later wake-up queues the
-    // call again.
+    // Clear the flag before asking the store for messages, so that a later wake-up queues the call
+    // again.
     queued.set(false);
   }
 
@@ -115,7 +115,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
       return;
     }
     if (draining && !isWithinMessage()) {
-      // Clients reconnect after this status; after any other status they consider the watch ended.
+      // Clients reconnect only after this status. After any other status they give up the watch.
       fail(new StoreException(new Reason.Stopped()));
       return;
     }

@@ -18,7 +18,10 @@ import io.cairn.spi.store.StoreException;
 /** Reads and writes the messages of etcd's Cluster service. */
 public final class ClusterMessages {
 
-  /** The limit of a request with peer URLs, each of which becomes a string of 40 bytes or more. */
+  /**
+   * The size limit of a request with peer URLs. Each URL takes at least 40 bytes once it is
+   * decoded.
+   */
   private static final int URLS_BYTES_MAX = 64 * 1024;
 
   private ClusterMessages() {}

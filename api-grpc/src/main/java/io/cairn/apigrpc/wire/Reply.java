@@ -27,12 +27,15 @@ public final class Reply {
    */
   private static final int COPY_MAX = 64;
 
-  /** The framing bytes, from {@link #head} to the end of the array. */
+  /**
+   * The buffer for framing bytes, which occupy the range from {@link #head} to the end of the
+   * array.
+   */
   private byte[] own;
 
   private int head;
 
-  /** The slices, in the order in which they were written, so the last one first. */
+  /** The slices in write order, which is the reverse of their order in the message. */
   private Bytes @Nullable [] slices;
 
   /**

@@ -34,7 +34,9 @@ public sealed interface WatchCommand {
         in.skip(tag);
         continue;
       }
-      if (tag != member) { // A repeated oneof field is merged; another one replaces it.
+      // As in protobuf, a repeated oneof field is merged, and a different field of the oneof
+      // replaces it.
+      if (tag != member) {
         member = tag;
         create = new CreateFields();
         canceled = 0;

@@ -52,7 +52,7 @@ final class Http1Response implements SocketSink {
   private final HttpVersion version;
   private boolean keepAlive;
 
-  /** Whether the length of the current chunk has been written, and its content has not ended. */
+  /** Whether a chunk is open: its length has been written, but not all of its content. */
   private boolean isInChunk;
 
   Http1Response(

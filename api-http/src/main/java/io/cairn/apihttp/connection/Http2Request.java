@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 /** Carries one request that is not gRPC, and its response, over an HTTP/2 stream. */
 @OnLane("event loop of the connection")
 public final class Http2Request implements Http2Stream.Listener, ResponseSink {
-  /** The window grows with the body, so that a request that must wait has received little. */
+  /**
+   * The initial window. It grows with the body, so that a request that must wait has buffered
+   * little data.
+   */
   private static final int WINDOW_BYTES_MIN = 64 << 10;
 
   private static final int WINDOW_BYTES_MAX = 1 << 20;
@@ -48,7 +51,7 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   private final Http2Stream stream;
   private final ServedRequest served;
 
-  /** Charges the queued output beyond the one piece that the stream charges itself. */
+  /** The memory charge for queued output. The stream itself charges the first piece. */
   private final MemoryCharge unsent;
 
   /** The length that the client has announced; -1 if it has not. */

@@ -185,8 +185,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   }
 
   /**
-   * The status with which Go's server, and therefore etcd, refuses this request on any path; null
-   * if it is valid.
+   * Returns the status with which Go's HTTP server, and therefore etcd, rejects this request; null
+   * if the request is valid.
    */
   private static @Nullable HttpResponseStatus errorOf(HttpRequest request) {
     if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)
@@ -389,7 +389,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
       socket.accept(request, headers, frameBytesMax);
       inFlight = null;
       end();
-      allowHalfClosure(context, false); // Both sides close a WebSocket.
+      // A WebSocket is closed by a handshake, so half closure is not needed.
+      allowHalfClosure(context, false);
       var _ = context.pipeline().replace(HttpConnectionHandler.this, null, socket);
       if (isInputClosed) {
         output.cutOff();

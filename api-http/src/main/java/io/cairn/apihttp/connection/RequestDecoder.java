@@ -23,7 +23,7 @@ final class RequestDecoder extends HttpRequestDecoder {
   /** The limit of the request line, which may contain a key. */
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
-  /** The limit on the number of headers. Short headers take forty times their length in memory. */
+  /** The maximum number of headers. A short header takes forty times its length in memory. */
   static final int FIELDS_MAX = 1000;
 
   private final MemoryCharge charge;
@@ -54,7 +54,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
     super.channelRead(context, bytes);
-    // An ordinary head is covered by the fixed cost of a connection, which can then count as idle.
+    // The fixed cost of a connection covers an ordinary request head, so that the connection can
+    // count as idle.
     int lineBuffer = headBytesMax > MemoryAccount.SPARE_BYTES ? 2 * headBytesMax : 0;
     charge.set(
         (long) internalBuffer().capacity()

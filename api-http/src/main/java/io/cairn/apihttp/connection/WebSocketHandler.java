@@ -52,7 +52,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
   private final EventLog log;
   private final SocketOutput output;
 
-  /** The reply to the latest ping, while the client does not read (RFC 6455, 5.5.3). */
+  /** The pong for the latest ping, kept while the client does not read (RFC 6455, 5.5.3). */
   private byte @Nullable [] pendingPong;
 
   private boolean isPinged;
@@ -112,7 +112,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
       }
       case WebSocketFrame part -> call.body(part.content(), false);
       default -> {
-        // The rest of the request that opened the WebSocket.
+        // Ignore the rest of the HTTP request that opened the WebSocket.
       }
     }
   }
@@ -170,7 +170,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
 
   @Override
   public void begin(HttpResponseStatus status, HttpHeaders headers) {
-    // The handshake has sent the only head that a WebSocket has.
+    // The handshake has already sent the response headers.
   }
 
   @Override

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Tells the console the versions, the plugins and the health checks of this member. It serves the
- * same callers as the status of the member does.
+ * Reports the versions, plugins and health checks of this member to the console. It requires the
+ * same permission as the Status call.
  */
 record AboutEndpoint(MaintenanceService maintenance, PluginRegistry plugins) implements Endpoint {
   private static final Gson JSON = new Gson();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class BodyMemory {
   private static final int SMALL_BYTES = 64 * 1024;
 
-  /** A body is in memory as it was received, and as an encoded request. */
+  /** The number of copies of a body in memory: one as received, and one as an encoded request. */
   private static final int COPIES = 2;
 
   private final GatewayServices services;
@@ -35,7 +35,7 @@ public final class BodyMemory {
   private final MemoryCharge charge;
   private final long bytes;
 
-  /** The check of the client's login while it is in flight. */
+  /** The pending check of the client's credentials; null if none is in flight. */
   private @Nullable CompletableFuture<Optional<Status>> login;
 
   private GatewayServices.@Nullable Place place;

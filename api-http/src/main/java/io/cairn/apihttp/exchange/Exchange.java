@@ -12,8 +12,8 @@ public interface Exchange {
   void body(ByteBuf part, boolean last);
 
   /**
-   * Whether the response waits for other clients, perhaps forever. Such a request is cancelled when
-   * the client closes its sending side, because nothing else would show that it has disconnected.
+   * Whether the response waits for other clients, possibly forever. Such a request is cancelled
+   * when the client half-closes the connection, because that is the only sign of a disconnect.
    */
   default boolean awaitsOthers() {
     return false;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the headers of an HTTP request for the gRPC call that it represents. */
 public final class GatewayHeaders {
-  /** Marks calls of the gateway, as etcd's does. */
+  /** The header that marks calls from the gateway, as in etcd. */
   private static final Metadata.Key<String> ACCEPT = key("grpcgateway-accept");
 
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
@@ -64,8 +64,8 @@ public final class GatewayHeaders {
   }
 
   /**
-   * The timeout from {@code Grpc-Timeout} in nanoseconds; 0 for none. As in etcd, a timeout of zero
-   * is no timeout, and a negative one has passed already.
+   * Returns the timeout from {@code Grpc-Timeout} in nanoseconds, or 0 for none. As in etcd, zero
+   * means no timeout, and a negative timeout has already expired.
    *
    * @throws ApiError.Failure if the header is not a timeout
    */

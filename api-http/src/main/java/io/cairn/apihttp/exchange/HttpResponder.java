@@ -175,7 +175,9 @@ public final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Pauses or resumes reading the request. Flow control then holds the client back. */
+  /**
+   * Pauses or resumes reading the request. While reading is paused, flow control blocks the client.
+   */
   public void read(boolean on) {
     if (state != State.COMPLETE) {
       sink.read(on);

@@ -113,7 +113,8 @@ public final class HttpRouter {
    */
   private static void redirect(QueryStringDecoder uri, HttpResponder response) {
     String path = SLASHES.matcher(uri.rawPath()).replaceFirst("/");
-    if (!path.startsWith(KEY_PATH)) { // After that prefix, each slash belongs to the key.
+    // Within a key path, slashes are part of the key and must not be merged.
+    if (!path.startsWith(KEY_PATH)) {
       path = SLASHES.matcher(path).replaceAll("/");
     }
     String location = path + (uri.rawQuery().isEmpty() ? "" : "?" + uri.rawQuery());

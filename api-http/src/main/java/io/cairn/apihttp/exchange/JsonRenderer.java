@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  */
 @ThreadSafe
 public final class JsonRenderer {
-  /** Below this size, the conversion is faster than the handoff to the lane. */
+  /** Below this size, converting on the event loop is faster than handing the work to the lane. */
   private static final long LONG_BYTES = 64 * 1024;
 
   private final LazyLane lane;

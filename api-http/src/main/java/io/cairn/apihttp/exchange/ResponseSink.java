@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * Carries one response to its client: over HTTP/1.1, HTTP/2 or a WebSocket. It owns the buffers
+ * Sends one response to its client over HTTP/1.1, HTTP/2 or a WebSocket. The sink owns the buffers
  * that it is given, and charges them to the connection until they are sent.
  */
 @OnLane("event loop of the connection")
@@ -32,7 +32,9 @@ public interface ResponseSink extends ResponseClient {
   /** Whether the client accepts more output. Otherwise output accumulates in memory. */
   boolean isWritable();
 
-  /** Pauses or resumes reading the request. Flow control then holds the client back. */
+  /**
+   * Pauses or resumes reading the request. While reading is paused, flow control blocks the client.
+   */
   void read(boolean on);
 
   /**

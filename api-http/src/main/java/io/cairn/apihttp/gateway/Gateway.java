@@ -60,8 +60,8 @@ public final class Gateway {
   }
 
   /**
-   * Initialized at the first use of the gateway. Reading the declarations blocks an event loop for
-   * 50 ms, and a member's first health check should not pay for that.
+   * The routes, which are initialized at the first use of the gateway. Building them blocks an
+   * event loop for 50 ms, which should not delay a member's first health check.
    */
   private static final class Routes {
     static final Map<String, Route> BY_PATH =

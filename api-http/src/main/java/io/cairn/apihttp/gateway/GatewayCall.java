@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, PartedResponseClient {
-  /** Base64 and field names make a message longer in JSON. */
+  /** The factor by which a message may grow in JSON, because of Base64 and field names. */
   private static final int JSON_PER_BYTE = 2;
 
   /** The number of queued requests of a stream at which reading pauses. */
@@ -48,7 +48,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   /** The memory for the objects of a queued request, without its bytes. */
   private static final int REQUEST_BYTES = 64;
 
-  /** The calls that wait for other clients. */
+  /** The methods whose calls wait for other clients. */
   private static final Set<String> AWAITING_OTHERS =
       Set.of(
           ElectionGrpc.getCampaignMethod().getFullMethodName(),
@@ -84,7 +84,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   private final long deadlineNanos;
   private Input input = Input.EMPTY;
   private int asked;
-  private boolean delivering = true; // Blocks delivery until the listener is set.
+  // Whether delivery is blocked. It is true at first, until the listener is set.
+  private boolean delivering = true;
   private boolean closed;
   private boolean cancelled;
 

@@ -50,13 +50,13 @@ final class GatewayResponse {
   /** The text of a unary call's response; null for a stream. */
   private final @Nullable ResponseJson single;
 
-  /** Whether a message has been sent in part. */
+  /** Whether only a part of the current message has been sent. */
   private boolean isInMessage;
 
   /** Whether {@link #write} is on the stack, or has queued itself on the event loop. */
   private boolean isWriting;
 
-  /** Ends the response after the queued parts; null while the call continues. */
+  /** The action that ends the response after the queued parts; null while the call continues. */
   private @Nullable Runnable ending;
 
   /** A message of a stream, or some fields of a unary call's response. */
@@ -135,14 +135,15 @@ final class GatewayResponse {
   }
 
   /**
-   * Ends the response with an error in the request, which etcd's gateway reports without the
-   * service.
+   * Ends the response with an error for an invalid request. etcd's gateway reports such errors
+   * without calling the service.
    */
   void refuse(ApiError error) {
     if (!response.hasBegun() && (single != null || parts.isEmpty())) {
       error.send(response);
     } else if (single != null) {
-      response.cutOff(); // The status has been sent, and the JSON cannot carry an error.
+      // The HTTP status has already been sent, and the JSON body cannot carry an error.
+      response.cutOff();
     } else {
       endWith(() -> {
         response.write(Unpooled.wrappedBuffer(format.error(error).getBytes(UTF_8)), true);

@@ -55,7 +55,7 @@ public final class RequestJson {
   /** The longest number that is parsed, and the longest part of a value that an error quotes. */
   private static final int NUMBER_CHARS_MAX = 64;
 
-  /** Each of up to 128 nested transactions takes two objects and an array. */
+  /** The nesting limit. Each of up to 128 nested transactions takes two objects and an array. */
   private static final int DEPTH_MAX = 3 * (128 + 2);
 
   private final JsonReader json;
@@ -63,7 +63,7 @@ public final class RequestJson {
 
   private RequestJson(Bytes object) {
     var bytes = new ByteArrayInputStream(object.array(), object.offset(), object.length());
-    // Unlike a charset, a decoder reports malformed input.
+    // Use a decoder, because a plain charset would silently replace malformed input.
     this.json = new JsonReader(new InputStreamReader(bytes, UTF_8.newDecoder()));
     this.out = Unpooled.buffer(object.length());
     json.setStrictness(Strictness.STRICT);
@@ -85,7 +85,7 @@ public final class RequestJson {
     } catch (CharacterCodingException e) {
       throw new IOException("invalid JSON: invalid UTF-8", e);
     } catch (MalformedJsonException | EOFException e) {
-      // The rest of the library's message is about its Java classes.
+      // Keep only the position. The rest of the library's message is about its Java classes.
       Matcher position = POSITION.matcher(String.valueOf(e.getMessage()));
       throw new IOException("invalid JSON" + (position.find() ? position.group() : ""), e);
     }

@@ -124,7 +124,7 @@ public final class ResponseJson {
       var _ = in.skipField(tag);
       return;
     }
-    long number = in.readRawVarint64(); // The value, or its length.
+    long number = in.readRawVarint64(); // The value of the current field, or its length.
     if (number == 0 && !field.hasPresence() && !field.isRepeated()) {
       return;
     }

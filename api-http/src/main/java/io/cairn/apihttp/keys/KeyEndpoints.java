@@ -77,7 +77,7 @@ public final class KeyEndpoints {
   }
 
   private Exchange key(HttpRequest request, HttpResponder response) {
-    // Keys are bytes. Each %XX is one byte, and so is each character of this charset.
+    // Keys are bytes: each %XX escape and each character of this charset stands for one byte.
     String path = new QueryStringDecoder(request.uri(), ISO_8859_1).path();
     ByteString key = ByteString.copyFrom(path.substring(HttpRouter.KEY_PATH.length()), ISO_8859_1);
     return switch (request.method().name()) {
@@ -190,7 +190,7 @@ public final class KeyEndpoints {
     return Exchange.IGNORES_BODY;
   }
 
-  /** Makes one call, and passes its response to {@code respond}. */
+  /** Makes one call to the store, and passes its response to {@code respond}. */
   private <T> Exchange run(
       HttpRequest request, HttpResponder response, Start<T> start, Consumer<T> respond) {
     StoreCalls calls = new StoreCalls(services, request, response);

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("event loop of the connection")
 final class StoreCalls {
   /**
-   * The limit of a response, which is in memory several times here: encoded, parsed, and as text.
+   * The size limit of a response. Each response is in memory three times: encoded, parsed, and as
+   * text.
    */
   private static final int RESPONSE_BYTES_MAX = 8 << 20;
 
@@ -44,7 +45,7 @@ final class StoreCalls {
   private final HttpResponder response;
   private final Set<Call<?>> running = new LinkedHashSet<>();
 
-  /** Calls whose results may still be in memory, as a part of the response. */
+  /** The completed calls whose results may still be in memory as part of the response. */
   private final List<Call<?>> responded = new ArrayList<>();
 
   private boolean completed;
@@ -77,7 +78,8 @@ final class StoreCalls {
     if (definition == null) {
       throw new IllegalArgumentException("no method '" + method + "'");
     }
-    // A lease may be revoked after its HTTP request has ended. Nothing would free a charge then.
+    // Do not charge after the HTTP request has ended, as when a lease is revoked late: the charge
+    // would never be released.
     if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
       return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
     }
@@ -130,7 +132,7 @@ final class StoreCalls {
 
     @Override
     public void request(int count) {
-      // The one request is delivered in any case.
+      // The only request is delivered regardless of flow control.
     }
 
     @Override

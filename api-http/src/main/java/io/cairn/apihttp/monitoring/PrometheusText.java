@@ -21,8 +21,8 @@ final class PrometheusText implements MetricSink {
       "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
   /**
-   * The smallest exponent for which Go uses plain notation. From {@link #EXPONENT_MIN} on, Go
-   * writes the exponent again.
+   * The smallest exponent that Go prints in plain notation. From {@link #EXPONENT_MIN} on, Go uses
+   * scientific notation.
    */
   private static final int PLAIN_MIN = -4;
 

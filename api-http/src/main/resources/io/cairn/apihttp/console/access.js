@@ -1,4 +1,4 @@
-// The page Access: users, roles and permissions.
+// The Access page: users, roles and permissions.
 
 import {call} from './api.js';
 import {compare, endOf, fromBase64, read, show, toBase64, ZERO} from './bytes.js';

@@ -14,7 +14,7 @@ const PATH_KEY_BYTES_MAX = 20000;
 const NO_LEADER = 'The member has no leader. If this lasts longer than a few seconds, the Cluster page shows why.';
 const NO_SESSION = 'You are not logged in, or your session has expired.';
 
-/** The store's errors by the beginning of their text: the flag that `StoreError` sets, and the message for the user. */
+/** Maps the beginning of an error text to the flag that `StoreError` sets and to the message for the user. */
 const ERRORS = {
   'etcdserver: user name is empty': ['needsLogin', NO_SESSION],
   'etcdserver: invalid auth token': ['needsLogin', NO_SESSION],
@@ -37,7 +37,8 @@ let loginRequired = false;
 /** An error that a member returned. It has the flags of `ERRORS`. */
 export class StoreError extends Error {
   constructor({message = '', code}) {
-    const text = message.replace(/^rpc error: code = \w+ desc = /, ''); // A watch adds this prefix.
+    // Remove the prefix that errors of a watch have.
+    const text = message.replace(/^rpc error: code = \w+ desc = /, '');
     const [flag, meaning] = ERRORS[Object.keys(ERRORS).find((start) => text.startsWith(start))] ?? [];
     super(meaning ?? (text || 'The store gave no reason.'));
     this.code = code;
@@ -93,7 +94,8 @@ async function send(member, path, {headers, ...options}) {
     return response;
   }
   const error = errorOf(await connected(response.text()), response);
-  // Another member may have lost the token in a restart, and a late refusal may concern an earlier session.
+  // Keep the session if another member refuses the token (it may have restarted), or if the refusal concerns an earlier
+  // session.
   if (error.needsLogin && member === '' && token === sessionStorage.getItem(TOKEN)) {
     logOut();
   }

@@ -1,4 +1,4 @@
-// The page Changes: writes as they happen.
+// The Changes page, which shows writes as they happen.
 
 import {StoreError, stream, user} from './api.js';
 import {asText, fromBase64, read} from './bytes.js';

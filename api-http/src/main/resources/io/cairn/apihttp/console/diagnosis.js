@@ -4,7 +4,7 @@ import {StoreError} from './api.js';
 import {counted, duration, hexId, latency, percent, size} from './format.js';
 import {mean} from './metrics.js';
 
-/** The console warns about the quota earlier than the alert rules of the manual do. The other thresholds are theirs. */
+/** The console warns about the quota earlier than the alert rules do. The other thresholds match those rules. */
 export const QUOTA_WARNING = 0.8;
 export const CERTIFICATE_DAYS_MIN = 14;
 const LIMIT_WARNING = 0.9;
@@ -87,7 +87,7 @@ function unreachable({failure, members}) {
 function leadership(state) {
   const hasLeader = Boolean(state.own.leader);
   const lost = state.members.filter((member) => member.down && !member.learner);
-  // While there is a leader, members that are connected to it may only be out of this browser's reach.
+  // If there is a leader, the members connected to it are running, even if this browser cannot reach them.
   if (runningVoters(state) < (majority(state) ?? 0) && (!hasLeader || !lost.some(({connected}) => connected))) {
     return {
       tone: 'critical',
@@ -136,7 +136,8 @@ function alarms({own, members}) {
 function down(member, state) {
   const spare = majority(state) === null || member.learner ? null : runningVoters(state) - majority(state);
   if (spare !== null && spare < 0 && leadership(state)) {
-    return []; // The lost majority names this member, and it cannot be removed without a majority.
+    // The finding about the lost majority already names this member, which cannot be removed without a majority.
+    return [];
   }
   return {
     tone: 'warning',

@@ -18,7 +18,7 @@ export class Doubt extends Error {}
  */
 export function ask(title, fields, confirm, {text = '', act = (data) => data, failed = '', danger = false} = {}) {
   const message = el('p', {class: 'bad', role: 'alert'});
-  // Enter in a field presses the first submit button, so Cancel must not be one.
+  // Cancel must not be a submit button, because Enter in a field presses the first submit button.
   const cancel = el('button', {type: 'button', onclick: () => leave()}, 'Cancel');
   const confirmed = el('button', {value: 'yes', class: danger ? 'main danger' : 'main'}, confirm);
   const form = el('form', {onsubmit: (event) => { event.preventDefault(); submit(); }, oninput: () => say('')},

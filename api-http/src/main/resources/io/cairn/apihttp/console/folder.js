@@ -121,7 +121,7 @@ async function deleteFolder(folder, separator, ranges) {
   });
   if (response !== null) {
     const cut = folder.lastIndexOf(separator, -2);
-    // The notice has to follow the change of page, which clears it.
+    // Show the notice after the page has changed, because a page change clears notices.
     addEventListener('hashchange', () => setTimeout(notice, 0, `Deleted ${counted(Number(response.deleted ?? 0), 'key')}.`), {once: true});
     location.assign(keyAddress(folder.slice(0, cut > 0 ? cut + 1 : 0)));
   }

@@ -1,4 +1,4 @@
-// The page Keys: a folder or a search result on one side, and the folder's summary or the chosen key on the other.
+// The Keys page: a folder or a search result on one side, and the folder's summary or the chosen key on the other.
 
 import {user} from './api.js';
 import {read as typed, show} from './bytes.js';

@@ -1,4 +1,4 @@
-// The page Leases: when each lease expires, and which keys are deleted with it.
+// The Leases page: when each lease expires, and which keys are deleted with it.
 
 import {call, ResponseTooLong} from './api.js';
 import {fromBase64} from './bytes.js';
@@ -7,7 +7,7 @@ import {counted, duration, hexId, number} from './format.js';
 import {keyLink} from './list.js';
 import {attempt, button, el, notice, quiet, table} from './page.js';
 
-/** Each lease takes a request. */
+/** The number of leases loaded at a time. Each lease needs one request. */
 const LOADED_AT_ONCE = 100;
 const KEYS_SHOWN = 5;
 

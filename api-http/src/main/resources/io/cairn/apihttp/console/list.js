@@ -72,7 +72,7 @@ export function keyList(open, signal) {
       }
       footer.replaceChildren(button('More', () => next(found, mine, options)));
     } catch (error) {
-      if (mine === running) { // Otherwise the footer belongs to a newer list.
+      if (mine === running) { // Clear the footer only if no newer list has replaced this one.
         footer.replaceChildren();
       }
       throw error;

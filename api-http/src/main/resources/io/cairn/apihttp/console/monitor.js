@@ -12,7 +12,7 @@ const TIMEOUT_MILLIS = 2000;
 export const HISTORY_MILLIS = 10 * 60000;
 const HISTORY = 'cairn-history';
 
-/** An older scrape would average the rates over the time in which the tab was hidden. */
+/** Older scrapes are discarded, because they would average the rates over the time in which the tab was hidden. */
 const SCRAPE_AGE_MILLIS_MAX = 15000;
 
 /** The history survives a reload of the tab. */
@@ -25,8 +25,8 @@ let polling = false;
 const reachedAt = new Map();
 
 /**
- * The result of the latest poll, or null. It has `own`, the status of the member that serves the console, and `members`. If that
- * member failed to respond, it has `failure` too, and the rest is from an earlier poll.
+ * The result of the latest poll, or null. It has `own` (the status of the member that serves the console) and
+ * `members`. If that member did not respond, `failure` is set, and the other fields are from an earlier poll.
  */
 export function latest() {
   return state;
@@ -89,7 +89,7 @@ async function examine({ID: id, name = '', clientURLs: urls = [], isLearner: lea
   };
 }
 
-/** Queries one address of a member. A member that refuses the request is running nevertheless. */
+/** Queries one address of a member. A member that refuses the request still counts as running. */
 async function ask(url, id, known) {
   const options = {member: url, signal: AbortSignal.timeout(TIMEOUT_MILLIS)};
   const [status, metrics, about] = await Promise.allSettled([

@@ -85,7 +85,7 @@ export function field(label, properties) {
 export function notice(text, bad = false) {
   const place = document.getElementById('notice');
   if (place.textContent !== text) {
-    place.textContent = text; // A screen reader would announce the same text again.
+    place.textContent = text; // Update only changed text, or a screen reader would announce it again.
   }
   place.className = bad ? 'bad' : '';
 }

@@ -3,12 +3,12 @@
 import {call, user} from './api.js';
 import {after, compare, endOf, fromBase64, toBase64, ZERO} from './bytes.js';
 
-/** A change of the user's roles shows after at most this time. */
+/** A change of the user's roles becomes visible within this time. */
 const PERMISSIONS_MILLIS = 10000;
 
 const ALL = prefixRange(new Uint8Array());
 
-/** The permissions that were loaded last. They also serve while the cluster has no leader to confirm them. */
+/** The permissions that were loaded last. They are also used while the cluster has no leader. */
 let known = null;
 
 export function prefixRange(prefix) {

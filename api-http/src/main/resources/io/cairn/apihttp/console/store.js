@@ -36,7 +36,8 @@ async function page(bounds, limit, signal) {
     if (!(error instanceof ResponseTooLong) || limit === 1) {
       throw error;
     }
-    return page(bounds, Math.ceil(limit / 10), signal); // The keys are long.
+    // The keys are too long for this page size, so retry with a smaller page.
+    return page(bounds, Math.ceil(limit / 10), signal);
   }
 }
 
@@ -77,7 +78,9 @@ async function* pages(prefix, signal) {
 }
 
 /**
- * The keys below `prefix` that contain `wanted`. Those in which it follows the prefix come first, because they need no scan.
+ * The keys below `prefix` that contain `wanted`. Keys that begin with `prefix` + `wanted` come first, because they need
+ * no scan.
+ *
  * @param searched receives the number of keys that have been scanned
  */
 export async function* search(prefix, wanted, signal, searched) {
@@ -132,7 +135,7 @@ export async function read(key, revision, {whole = false} = {}) {
 
 /** A key that `read` has returned, with its whole value. */
 export async function completed(kv) {
-  // The revision of the last change may be compacted, but then it is the current version.
+  // If the revision of the last change has been compacted, that version is the current one.
   const whole = kv.rest === 0 ? kv : await read(kv.key, kv.changed, {whole: true}).catch((error) => {
     if (!error.compacted) {
       throw error;

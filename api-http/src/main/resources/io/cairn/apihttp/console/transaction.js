@@ -1,4 +1,4 @@
-// The page Transaction: conditions and operations that run atomically.
+// The Transaction page: conditions and operations that run atomically.
 
 import {call} from './api.js';
 import {attempt, el, notice, table} from './page.js';

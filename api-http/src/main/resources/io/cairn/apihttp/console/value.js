@@ -139,8 +139,8 @@ export function difference(older, newer) {
 }
 
 /**
- * Restores the line ends that a text area has normalized. Unchanged lines keep the ends that they had in `before`, and the
- * others get that of its first line.
+ * Restores the line endings that a text area has normalized. Unchanged lines keep their endings from `before`; other
+ * lines get the ending of its first line.
  */
 export function withLineEndsOf(before, edited) {
   const lines = (text) => text.match(/[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+$/g) ?? [];

@@ -44,7 +44,10 @@ final class ClientLoad {
         + counters[client.user];
   }
 
-  /** Counts a queued attempt. The user is not counted, because many clients share one name. */
+  /**
+   * Counts a queued attempt. Attempts are not counted per user, because many clients share one user
+   * name.
+   */
   void arrived(Client client) {
     add(client.host, 1);
     add(client.connection, 1);

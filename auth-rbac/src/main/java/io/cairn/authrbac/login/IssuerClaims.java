@@ -91,7 +91,8 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
         .filter(role -> role.equals("root") || users.hasRole(role))
         .distinct()
         .sorted()
-        .map(String::intern) // Users hold interned names too, so the cache stores no copies.
+        // Intern the role names. User records do the same, so the cache stores no copies.
+        .map(String::intern)
         .toList();
   }
 

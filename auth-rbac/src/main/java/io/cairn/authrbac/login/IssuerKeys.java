@@ -50,7 +50,9 @@ final class IssuerKeys {
 
   private static final long REFRESH_NANOS = 60 * SECOND;
 
-  /** While the issuer responds, a key that it has withdrawn is accepted for at most this long. */
+  /**
+   * While the issuer is reachable, a key that it has withdrawn is accepted for at most this long.
+   */
   private static final long FRESH_NANOS = 300 * SECOND;
 
   /** The last known keys stay usable for this long while the issuer is down. */

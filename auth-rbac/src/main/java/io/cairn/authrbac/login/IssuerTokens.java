@@ -87,7 +87,10 @@ final class IssuerTokens {
             memory.issuerTokens() - queueBytes);
   }
 
-  /** The identity that {@code token} proves; null if the cluster itself may have issued it. */
+  /**
+   * Returns the identity that {@code token} proves, or null if the token may have been issued by
+   * the cluster instead.
+   */
   @Nullable CompletableFuture<Identity> identify(
       Caller caller, String token, AccessDirectory users) {
     if (token.indexOf('.') == token.lastIndexOf('.')) {

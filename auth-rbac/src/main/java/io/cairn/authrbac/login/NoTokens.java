@@ -10,7 +10,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 
-/** For members that identify callers by their certificates alone. */
+/** The token provider of members that identify callers only by their certificates. */
 final class NoTokens implements Tokens {
   @Override
   public CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users) {

@@ -41,7 +41,10 @@ final class Passwords {
   private final int cost;
   private final TimeSource time;
 
-  /** The result of a job is the new hash, or an empty string for a successful check. */
+  /**
+   * The queue of bcrypt jobs. The result of a job is the new hash, or an empty string for a
+   * successful check.
+   */
   private final FairQueue<String> queue;
 
   private final TokenVerifier<String> verifier;

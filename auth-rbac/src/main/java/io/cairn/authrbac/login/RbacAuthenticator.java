@@ -81,7 +81,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
           : identity.exceptionallyCompose(failure -> explained(caller, failure));
     }
     String name = caller.certificateName();
-    // The gateway's own certificate says nothing about its clients.
+    // Ignore the gateway's certificate, which does not identify the gateway's clients.
     return CompletableFuture.completedFuture(
         name == null || caller.viaGateway()
             ? Identity.ANONYMOUS
@@ -107,7 +107,8 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
     return plugins
         .check(caller, name, request.password(), passwords.fingerprint(name, request.password()))
         .thenApply(account -> {
-          // A plugin must not obtain the roles of a stored user.
+          // An account of a login plugin must not obtain the roles of a stored user with the same
+          // name.
           if (users.findUser(account.user()) != null) {
             throw new StoreException(new Reason.AuthenticationFailed());
           }
@@ -142,7 +143,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
       return CompletableFuture.failedFuture(failure);
     }
     refusals.refused(caller, refusal);
-    // For requests on keys, etcd refuses an outdated signed token with this error too.
+    // etcd returns the same error when a request on keys has an outdated signed token.
     return CompletableFuture.failedFuture(
         new StoreException(
             refusal.why() == TokenRefusal.Why.OUTDATED

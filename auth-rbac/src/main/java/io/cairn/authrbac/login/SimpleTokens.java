@@ -48,7 +48,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private static final int LETTERS = 16;
   private static final int FINGERPRINT_BYTES = 16;
 
-  /** The memory of a token, its letters, and its key and node in the map. */
+  /** The memory per token: the object, its letters, and its key and node in the map. */
   private static final int TOKEN_BYTES = 136;
 
   private static final int ROLE_BYTES = 48;
@@ -63,7 +63,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     private final @Nullable List<String> roles;
     // Written by any thread that uses the token. It does not matter which concurrent write wins.
     private volatile long usedNanos;
-    // Set by any thread, always to the same letters. Caching them saves a hash per request.
+    // The cached letters of the token, which save a hash per request. Any thread may set them,
+    // always to the same value.
     private volatile byte @Nullable [] letters;
 
     private Token(ByteBuffer digest, UserRecord user, long nowNanos) {
@@ -154,7 +155,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
       });
     }
     if (isFull) {
-      // An eighth is freed at once, so that the sort is rare.
+      // Free an eighth of the cache at a time, so that sorting is rare.
       shrinkTo(bytesMax - Math.max(bytesMax / 8, token.bytes()), now);
     }
     remove(index);
@@ -208,7 +209,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     }
     UserRecord user = users.findUser(token.user);
     if (token.roles != null && user == null) {
-      // Use does not extend this token, so the token expires even if the plugin no longer has the
+      // Using this token does not extend its life, so it expires even if the plugin has deleted the
       // account.
       return CompletableFuture.completedFuture(
           new Identity(token.user, users.revision(), token.roles));

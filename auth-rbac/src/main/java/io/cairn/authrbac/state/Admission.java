@@ -43,8 +43,8 @@ final class Admission {
       if (state.bytes() + reservedBytes + growth > bytesMax) {
         throw new StoreException(new Reason.AuthStoreFull());
       }
-      // The growth counts each byte of a row twice, hence the division. Commands in flight may
-      // extend the same row.
+      // The growth counts each byte of a row twice, so divide by two. Include commands in flight,
+      // which may extend the same row.
       if (rowBytes(state, command) + (reservedBytes + growth) / 2 > ROW_BYTES_MAX) {
         throw new StoreException(
             rowBytes(state, command) + growth / 2 > ROW_BYTES_MAX

@@ -17,7 +17,8 @@ public interface IssuedTokens {
   void clear();
 
   /**
-   * Announces that access control is on, so that logins can be prepared. Does nothing by default.
+   * Signals that access control is enabled, so that the implementation can prepare for logins. Does
+   * nothing by default.
    */
   default void expectLogins() {}
 }

@@ -286,7 +286,10 @@ public final class RbacAccess implements AccessControl {
     return DONE;
   }
 
-  /** Every change except enabling raises the revision, which outdates older credentials. */
+  /**
+   * Every change except enabling access control raises the auth revision, which invalidates older
+   * credentials.
+   */
   private static RbacState withNextRevision(RbacState next, List<Mutation> batch) {
     long revision = next.revision() + 1;
     batch.add(AccessTable.putRevision(revision));

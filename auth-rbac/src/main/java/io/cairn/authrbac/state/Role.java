@@ -33,10 +33,13 @@ final class Role {
   private final String name;
   private final byte[] row;
 
-  /** The offset of each permission in the row, ascending by key, and finally the row's length. */
+  /**
+   * The offset of each permission in the row, in key order. The last element is the row's length.
+   */
   private final int[] offsets;
 
-  // Computed by the first check. Threads that race compute equal values.
+  // The permitted ranges, computed at the first permission check. Threads that race compute equal
+  // values.
   private volatile @Nullable Ranges ranges;
 
   private Role(String name, byte[] row, int[] offsets) {

@@ -68,8 +68,8 @@ final class HttpConnection implements Connection {
   private int callsMax = Integer.MAX_VALUE;
   private boolean ready;
   private int received;
-  // The bytes received on each long-lived call since its last window update. Such calls are the
-  // first of their connection, so the index is half the stream ID.
+  // The bytes received on each long-lived call since its last window update, indexed by half the
+  // stream ID. Long-lived calls are the first calls of their connection.
   private int[] receivedByOpenCall = new int[0];
 
   /** The unsent part of a request. */

@@ -45,7 +45,7 @@ public abstract class ArchiveConformance {
   private final String location = "kit-" + UUID.randomUUID();
   private final List<ObjectStore> opened = new ArrayList<>();
 
-  /** Called by the suites of stores. */
+  /** Called by the test class of an object store. */
   protected ArchiveConformance() {}
 
   /** Provides the stores to test. */

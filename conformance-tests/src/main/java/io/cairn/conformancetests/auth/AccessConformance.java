@@ -38,7 +38,7 @@ public abstract class AccessConformance {
   @RegisterExtension
   static final RuleExplainer EXPLAINER = new RuleExplainer(AccessRules.CATALOGUE);
 
-  /** Called by the suites of implementations. */
+  /** Called by the test class of an access control implementation. */
   protected AccessConformance() {}
 
   /** Provides the access control to test. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface AccessFixture {
   /**
-   * Access control and its authenticator.
+   * An access control instance and its authenticator.
    *
    * @param access an instance that can be managed and has not been loaded
    */
@@ -29,7 +29,7 @@ public interface AccessFixture {
     }
   }
 
-  /** A new pair, which shares nothing with others. */
+  /** Creates a pair that shares no state with other pairs. */
   Pair open();
 
   /**

@@ -63,7 +63,7 @@ final class Command implements Proposal {
     return answers() > 0;
   }
 
-  /** The number of times that its proposer learned the outcome. */
+  /** The number of outcomes that were reported to the proposer. */
   synchronized int answers() {
     return returns.size() + drops.size();
   }

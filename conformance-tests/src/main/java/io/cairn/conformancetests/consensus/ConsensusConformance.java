@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The contract of {@code io.cairn.spi.consensus}, rule by rule, for one member and for three.
  *
- * <p>An engine's tests extend this class and create members; they override nothing else. Everything
- * runs in virtual time, and a seed repeats a run exactly.
+ * <p>An engine's test class extends this class and overrides only the method that creates members.
+ * Everything runs in virtual time, and a seed repeats a run exactly.
  */
 public abstract class ConsensusConformance extends ProposalRules {
-  /** Called by the suites of engines. */
+  /** Called by the test class of a consensus engine. */
   protected ConsensusConformance() {}
 
   @Nested

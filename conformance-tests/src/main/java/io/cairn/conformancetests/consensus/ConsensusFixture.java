@@ -12,8 +12,8 @@ public interface ConsensusFixture {
   String REPLICATION = "replication";
 
   /**
-   * The capability of an engine whose members share one log outside of them. The kit then does not
-   * expect the log on a member's disk. Such a fixture overrides {@link #forCluster}.
+   * The capability of an engine whose members share one external log. The kit then does not expect
+   * a log on a member's disk. Such a fixture overrides {@link #forCluster}.
    */
   String SHARED_LOG = "shared-log";
 

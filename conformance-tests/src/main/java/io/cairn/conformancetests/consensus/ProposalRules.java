@@ -45,14 +45,14 @@ abstract class ProposalRules {
     return fixture().capabilities().contains(ConsensusFixture.REPLICATION);
   }
 
-  /** Ends the test unless the engine supports several members. */
+  /** Skips the test unless the engine supports several members. */
   final void requireReplication() {
     if (!replicates()) {
       throw Remark.NOT_APPLICABLE.abort("tests with several members");
     }
   }
 
-  /** Ends the test unless each member has its own log. */
+  /** Skips the test unless each member has its own log. */
   final void requireOwnLog() {
     if (fixture().capabilities().contains(ConsensusFixture.SHARED_LOG)) {
       throw Remark.NOT_APPLICABLE.abort("tests of a log on the member's disk");

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The encoding of snapshots: {@code number|text|...} for each payload, {@code number|point|...} at
- * the end.
+ * The format of snapshot parts: one part {@code number|text|...} per payload, then a final part
+ * {@code number|point|...}.
  */
 final class StatePart {
   private StatePart() {}

@@ -26,7 +26,7 @@ public abstract class LoginConformance {
   private static final List<String> SPECIAL =
       List.of("*", ".*", "%", "(", "\\", "'", "' OR '1'='1", "*)(a=*", "../a", ":", "\n", "\u00e9");
 
-  /** Called by the suites of login plugins. */
+  /** Called by the test class of a login plugin. */
   protected LoginConformance() {}
 
   /** Creates the checks to test. */

@@ -250,10 +250,7 @@ public final class PowerCuts {
     }
   }
 
-  /**
-   * Commits the lost batches again, as the log would, and checks that they are still there after a
-   * reopen.
-   */
+  /** Commits the lost batches again, as the log would, and checks that they survive a reopen. */
   private @Nullable String goOn(
       Path folder, Workload.Content found, List<Workload.Content> expected) throws IOException {
     long next = found.last() + 1;

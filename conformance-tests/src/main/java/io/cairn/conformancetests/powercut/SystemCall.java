@@ -133,7 +133,7 @@ record SystemCall(
     return Path.of(new String(quoted.get(position), UTF_8)).normalize();
   }
 
-  /** The content of all quotes, concatenated. */
+  /** Returns the content of all quoted arguments, concatenated. */
   byte[] data() {
     if (quoted.size() == 1) {
       return quoted.getFirst();

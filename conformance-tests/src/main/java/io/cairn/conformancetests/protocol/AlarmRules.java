@@ -19,7 +19,7 @@ import io.grpc.Status.Code;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** Alarms, which stop writes of all clients while they are active. */
+/** The rules for alarms. An active alarm stops the writes of all clients. */
 @ProtocolRules
 @ExclusiveStore
 final class AlarmRules {

@@ -16,7 +16,10 @@ import io.grpc.Status.Code;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Cluster: the member list. Membership changes are tested only where they are refused. */
+/**
+ * The rules of the Cluster service. Membership changes are tested only in cases where they are
+ * refused.
+ */
 @ProtocolRules
 final class ClusterRules {
   private static final long UNKNOWN_MEMBER = 0x5712_a46e_12L;

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Compact, which affects the whole store. */
+/** The rules for Compact, which affects the whole store. */
 @ProtocolRules
 @ExclusiveStore
 final class CompactRules {

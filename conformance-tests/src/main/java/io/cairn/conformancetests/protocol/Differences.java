@@ -96,7 +96,7 @@ final class Differences {
         .map(row -> "before " + row.below() + ": " + row.why());
   }
 
-  /** Compares the numbers of two versions; missing ones count as 0. */
+  /** Compares two versions number by number. A missing number counts as 0. */
   static int compare(String one, String other) {
     return Arrays.compare(numbers(one), numbers(other));
   }

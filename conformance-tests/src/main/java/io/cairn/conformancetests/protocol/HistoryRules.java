@@ -76,7 +76,8 @@ final class HistoryRules {
               .setLimit(chance(30) ? random.nextInt(5) : 0)
               .setCountOnly(chance(10))
               .setKeysOnly(chance(10))
-              .setSerializable(client.members() == 1 && chance(30)); // Another member may lag.
+              // Use serializable reads only with one member, because another member may lag.
+              .setSerializable(client.members() == 1 && chance(30));
       if (chance(20)) {
         range.setSortOrder(RangeRequest.SortOrder.DESCEND);
       }
@@ -101,8 +102,8 @@ final class HistoryRules {
       branch(depth, store).forEach(txn::addSuccess);
       branch(depth, store).forEach(txn::addFailure);
       if (txn.getSuccessCount() + txn.getFailureCount() == 0) {
-        // Like a serializable read, a transaction without operations may return stale data from
-        // another member.
+        // Always add an operation: a transaction without operations may return stale data, like a
+        // serializable read.
         txn.addSuccess(op(Requests.range(key()))).addFailure(op(Requests.range(key())));
       }
       return txn;
@@ -115,7 +116,7 @@ final class HistoryRules {
       for (int i = random.nextInt(4); i > 0; i--) {
         RequestOp drawn = request(depth - 1, store);
         boolean isPut = drawn.hasRequestPut();
-        if (isPut && puts) { // consecutive keys differ
+        if (isPut && puts) { // Consecutive keys are different.
           ByteString key = client.key("k" + (char) ('a' + first + i));
           drawn = op(drawn.getRequestPut().toBuilder().setKey(key));
         }

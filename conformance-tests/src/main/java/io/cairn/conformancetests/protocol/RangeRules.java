@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Range: which keys, at which revision, how many. */
+/** The rules for Range: key selection, revisions and limits. */
 @ProtocolRules
 final class RangeRules {
   private static final int MANY = 1_000;

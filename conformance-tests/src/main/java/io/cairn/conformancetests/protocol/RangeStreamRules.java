@@ -17,7 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** RangeStream, which was added in etcd 3.7. */
+/** The rules for RangeStream, which was added in etcd 3.7. */
 @ProtocolRules
 final class RangeStreamRules {
   @Test

@@ -27,7 +27,8 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     record Over<R>(Status status) implements Step<R> {}
   }
 
-  // Bounded by flow control: the test requests at most {@code aheadMax} messages in advance.
+  // The events of the stream. Flow control bounds this queue: the test requests at most {@code
+  // aheadMax} messages in advance.
   private final BlockingQueue<Step<R>> steps = new LinkedBlockingQueue<>();
   private final Observer observer;
   private final Duration patience;
@@ -82,7 +83,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
         yield Optional.of(message);
       }
       case Step.Over<R>(Status status) -> {
-        steps.add(step); // Later calls get the same status.
+        steps.add(step); // Put the status back, so that later calls get it too.
         throw new AssertionError("the stream has ended: " + status);
       }
     };

@@ -15,7 +15,7 @@ import io.cairn.conformancetests.report.TestsRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Watch: the content of events, and the watchers that receive them. */
+/** The rules for the content of watch events, and for which watchers receive them. */
 @ProtocolRules
 final class WatchEventRules {
   private static String summary(Event event) {
@@ -286,7 +286,8 @@ final class WatchEventRules {
 
     var _ = watchers.begin(Requests.watch(key).setStartRevision(deleted));
 
-    List<Event> first = watchers.next().getEventsList(); // The server may send one or both.
+    // The server may send the first event alone, or both events in one response.
+    List<Event> first = watchers.next().getEventsList();
     assertThat(summary(first.getFirst())).isEqualTo("DELETE a");
     List<Event> rest = first.size() == 1 ? watchers.events(1) : first;
     assertThat(summary(rest.getLast())).isEqualTo("PUT a");

@@ -218,8 +218,8 @@ final class WatchRules {
       watchers.send(request);
     }
     long promised = eventsAfterNotices(watchers, puts, 0);
-    // So far, every notification may have come after the events. The next event is certain to come
-    // after a notification.
+    // So far, the test may never have seen an event after a notification. The next event is certain
+    // to follow one.
     promised = Math.max(promised, watchers.progress().getHeader().getRevision());
     var _ = client.put(client.key("last"), "1");
     var _ = eventsAfterNotices(watchers, 1, promised);
@@ -278,8 +278,8 @@ final class WatchRules {
         assertThat(response.getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
       }
     }
-    // So far, every notification may have come before the events. The next notification is certain
-    // to come after them.
+    // So far, the test may never have seen a notification after an event. The next notification is
+    // certain to follow one.
     assertThat(watchers.progress().getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
   }
 

@@ -32,7 +32,10 @@ final class WatchStreamRules {
 
   private static final int LARGE_VALUE_BYTES = 1_000_000;
 
-  /** A hundred such values exceed what a server may send to a client that does not read. */
+  /**
+   * The size of a small value. A hundred such values exceed what a server may send to a client that
+   * does not read.
+   */
   private static final int SMALL_VALUE_BYTES = 1_000;
 
   /** Identifies a change. */
@@ -59,7 +62,7 @@ final class WatchStreamRules {
     Set<Long> revisions = new LinkedHashSet<>();
 
     for (int i = 0; i < writes; i++) {
-      if (i % (writes / 5) == writes / 10) { // start a watcher during the writes
+      if (i % (writes / 5) == writes / 10) { // Start a watcher while the writes are in progress.
         Watchers later = (i % 2 == 0 ? client : client.elsewhere()).watchers();
         later.send(Requests.watchOf(client.prefix()).setStartRevision(from));
         streams.add(later);
@@ -100,7 +103,8 @@ final class WatchStreamRules {
         yield client.endpoint().kvFuture().txn(two.build());
       }
       case 1 -> {
-        TxnRequest.Builder deletion = // also writes another key, so that it always takes a revision
+        // The transaction also writes another key, so that it always creates a revision.
+        TxnRequest.Builder deletion =
             txn(op(Requests.delete(key)), op(Requests.put(client.key("mark"), "d" + number)));
         yield client.endpoint().kvFuture().txn(deletion.build());
       }

@@ -18,7 +18,10 @@ import java.util.Optional;
 public final class Watchers implements AutoCloseable {
   private static final int AHEAD_MAX = 1024;
 
-  /** A server that is not ready yet does not respond, and must be asked again. */
+  /**
+   * The time after which a request is repeated, because a server that is not ready does not
+   * respond.
+   */
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
   private final Duration patience;

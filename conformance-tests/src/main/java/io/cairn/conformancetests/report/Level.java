@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How long a kit may take. It changes sizes and numbers of repetitions only: every test runs at
- * every level.
+ * The thoroughness of a kit's run. The level changes only sizes and numbers of repetitions: every
+ * test runs at every level.
  */
 public enum Level {
   /** Takes at most half a minute, and suits every build. */

@@ -80,7 +80,7 @@ public record Report(
     return facts;
   }
 
-  /** The verdict, in one line. It ends with everything that this run did not try. */
+  /** Returns the verdict in one line, followed by a list of what this run did not test. */
   public String verdict() {
     StringBuilder line = new StringBuilder();
     line.append(conformant() ? "CONFORMANT" : "NOT CONFORMANT");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
-/** A report as one page of HTML without scripts, so that it can be sent and kept. */
+/** Formats a report as one self-contained HTML page without scripts. */
 final class ReportPage {
   private static final String STYLE =
       """

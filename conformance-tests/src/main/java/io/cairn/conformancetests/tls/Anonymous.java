@@ -10,8 +10,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A client that has no certificate and accepts any server certificate, so that the listener alone
- * decides.
+ * A client that has no certificate and accepts any server certificate, so that only the listener
+ * can fail the handshake.
  */
 final class Anonymous extends X509ExtendedTrustManager {
   private Anonymous() {}

@@ -33,7 +33,7 @@ public abstract class TlsConformance {
   private static final String ADDRESS = "127.0.0.1";
   private static final int PORT = 2380;
 
-  /** Called by the suites of providers. */
+  /** Called by the test class of a TLS provider. */
   protected TlsConformance() {}
 
   /** Creates the providers to test. */

@@ -291,7 +291,7 @@ public abstract class TransportConformance extends TransportSuite {
 
       Thread draining = Thread.ofPlatform().start(() -> transport.drain(patience.toMillis()));
       StoreClient.Watching watching = client.watch();
-      watching.awaitEnd(patience); // the drain has begun by then
+      watching.awaitEnd(patience); // Once the watch has ended, the drain has begun.
       answer.complete(new PutResult(StubStore.HEADER, null));
 
       assertThat(call.get(patience.toSeconds(), TimeUnit.SECONDS).getHeader().getRevision())

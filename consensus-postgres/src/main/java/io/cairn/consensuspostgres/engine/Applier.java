@@ -30,7 +30,8 @@ final class Applier {
   private final Runnable wake;
   private final long queuedBytesMax = Scale.bytes(QUEUED_BYTES_MAX);
 
-  // The journal lane adds and the apply lane subtracts.
+  // The bytes of queued entries. The journal lane increases the value, and the apply lane decreases
+  // it.
   private final AtomicLong queuedBytes = new AtomicLong();
 
   // Written by the apply lane; any thread reads one immutable value.

@@ -35,17 +35,15 @@ final class Election {
   private final long timeoutNanos;
 
   /**
-   * The highest term in which this process must not lead. In terms up to this one, an earlier
-   * process may have decided that leases have expired. So may this process, before it lost contact
-   * with the journal.
+   * The highest term in which this process must not lead. In those terms, leases may already have
+   * been expired by an earlier process, or by this process before it lost contact with the journal.
    */
   private long spentTerm = -1;
 
   private @Nullable Transfer transfer;
 
   /**
-   * The head's index when the journal first showed the target of the transfer as leader; otherwise
-   * 0.
+   * The head's index when the journal first showed the transfer's target as leader; 0 until then.
    */
   private long transferIndex;
 
@@ -118,8 +116,8 @@ final class Election {
   }
 
   /**
-   * Completes the transfer once its target has read that it leads, or fails the transfer after its
-   * deadline.
+   * Completes the transfer once its target has learned that it is the leader, or fails the transfer
+   * after its deadline.
    */
   void followTransfer(Head head, long nowNanos) {
     Transfer wanted = transfer;

@@ -186,7 +186,7 @@ final class ExchangeLoop {
     advance();
   }
 
-  /** Begins an exchange, if none is in flight and there is a reason. */
+  /** Begins an exchange if one is needed and none is in flight. */
   void advance() {
     if (stopped || inFlight || outage.isPausing()) {
       return;
@@ -281,8 +281,9 @@ final class ExchangeLoop {
       case OTHER_CLUSTER ->
           failed(
               ("the journal belongs to cluster %x, but this member's data directory belongs to"
-                  + " cluster %x; specify the right database and schema, or start with an empty"
-                  + " data directory").formatted(response.head().cluster(), options.clusterId()));
+                      + " cluster %x; specify the right database and schema, or start with an empty"
+                      + " data directory")
+                  .formatted(response.head().cluster(), options.clusterId()));
       case LOST -> throw fail(lineage.lost());
       case FENCED ->
           throw fail(

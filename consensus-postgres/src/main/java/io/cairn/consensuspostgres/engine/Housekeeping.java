@@ -65,8 +65,8 @@ final class Housekeeping {
     if (busy || environment.time().nanos() - nextStepNanos < 0) {
       return;
     }
-    // Together, the old snapshot, the segment and the new snapshot stay below three times the size
-    // of the state.
+    // This threshold keeps the old snapshot, the segment and the new snapshot together below three
+    // times the size of the state.
     boolean full = head.segmentBytes() > Math.max(segmentBytesMin, head.snapshot().bytes() / 4 * 3);
     if (delivery.held() < head.start()) {
       if (head.isComplete()) {

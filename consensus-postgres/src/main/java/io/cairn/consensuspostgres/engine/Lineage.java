@@ -54,7 +54,7 @@ final class Lineage {
     return seen;
   }
 
-  /** Follows an accepted head. This must precede the use of anything else in the response. */
+  /** Records an accepted head. Call this before using anything else in the response. */
   void follow(Head head) {
     if (head.epoch() != epoch) {
       record(new EpochFile(head.epoch(), 0));

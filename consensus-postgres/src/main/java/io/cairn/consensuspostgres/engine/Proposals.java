@@ -37,7 +37,7 @@ final class Proposals {
 
   private final Inbox inbox;
 
-  // All three are in the order of proposing, which is also the order of the deadlines.
+  // This queue and the next two are in proposal order, which is also deadline order.
   private final Deque<Appended> appended = new ArrayDeque<>();
   private List<PendingProposal> inDoubt = List.of();
   private final Deque<PendingProposal> waiting = new ArrayDeque<>();
@@ -113,7 +113,10 @@ final class Proposals {
     return objects;
   }
 
-  /** Drops the batches that begin within an installed snapshot, which holds no results. */
+  /**
+   * Drops the batches that an installed snapshot covers, because a snapshot does not contain their
+   * results.
+   */
   void skipThrough(long index) {
     while (!appended.isEmpty() && appended.getFirst().first() <= index) {
       appended.removeFirst().proposals().forEach(pending -> drop(pending, DropReason.TIMED_OUT));

@@ -25,8 +25,8 @@ final class Snapshots {
   private static final int CHUNK_BYTES = 128 << 10;
 
   /**
-   * The chunk size for an upload that competes with writes. Its chunks must be larger than the
-   * batches, or the upload never finishes.
+   * The chunk size for an upload that competes with writes. Chunks must be larger than batches, or
+   * the upload never catches up.
    */
   private static final int HURRIED_CHUNK_BYTES = 4 << 20;
 
@@ -114,7 +114,9 @@ final class Snapshots {
     applier.install(into, point, () -> done.complete(point));
   }
 
-  /** Continues a transfer on the lane. A failure ends the transfer, and not the member. */
+  /**
+   * Continues a transfer on the lane. A failure aborts the transfer but does not stop the member.
+   */
   private <T> void then(CompletionStage<T> stage, CompletableFuture<?> done, Consumer<T> step) {
     var _ =
         stage.whenComplete((result, failure) ->

@@ -6,8 +6,9 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * Reports a task that throws. Its lane runs nothing afterwards (X3), so a stop must not wait for
- * it. This matters in an embedded server, whose process continues.
+ * A scheduler that reports tasks that throw. The lane of such a task runs nothing afterwards (X3),
+ * so stop must not wait for that lane. This matters in an embedded server, whose process keeps
+ * running.
  */
 @ThreadSafe
 record WatchedScheduler(Scheduler scheduler, Runnable failed) implements Scheduler {

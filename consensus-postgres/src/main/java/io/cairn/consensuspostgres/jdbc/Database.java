@@ -51,7 +51,7 @@ public record Database(
     if (properties.containsKey("sslkey")) {
       properties.putIfAbsent("pemKeyAlgorithm", keyAlgorithm(properties.getProperty("sslkey")));
     }
-    // A pooler in transaction mode loses named statements.
+    // Disable named prepared statements, which a pooler in transaction mode would lose.
     properties.setProperty("prepareThreshold", "0");
     properties.setProperty("socketFactory", TrackedSockets.class.getName());
     return properties;

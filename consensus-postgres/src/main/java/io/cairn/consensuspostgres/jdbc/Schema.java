@@ -47,7 +47,7 @@ final class Schema {
       throws SQLException {
     connection.setAutoCommit(false);
     try (Statement statement = connection.createStatement()) {
-      // Members that start together take turns.
+      // Serialize members that start at the same time.
       statement.execute("SET LOCAL lock_timeout = '4s'");
       statement.execute(
           "SELECT pg_advisory_xact_lock(" + ("cairn " + database.schema()).hashCode() + ")");

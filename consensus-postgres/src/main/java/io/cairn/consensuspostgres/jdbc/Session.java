@@ -43,7 +43,7 @@ final class Session {
   private final TimeSource time;
   private final long timeoutNanos;
 
-  /** The position of the host to try first, which the sessions of a journal share. */
+  /** The index of the host to try first. All sessions of a journal share it. */
   private final AtomicInteger preferred;
 
   // Owned by the lane.
@@ -159,7 +159,9 @@ final class Session {
     timedOut = false;
     working = true;
     if (closed) {
-      closeSocket(); // The closing thread may have seen the session idle.
+      // Close the socket here, because the closing thread may have seen the session as idle and
+      // left it open.
+      closeSocket();
     }
   }
 
@@ -199,7 +201,7 @@ final class Session {
         open.close();
       }
     } catch (SQLException _) {
-      closeSocket(); // The connection is broken, so only its socket is left.
+      closeSocket(); // The connection is broken, so just close its socket.
     }
   }
 

@@ -40,8 +40,8 @@ public interface Journal extends AutoCloseable {
   CompletionStage<Void> writeChunk(long id, int number, Bytes data);
 
   /**
-   * Makes an upload the journal's snapshot. This fails if the upload was aborted, a chunk is
-   * missing, a later snapshot exists, or {@code epoch} is not the current one.
+   * Makes an upload the current snapshot of the journal. This fails if the upload was aborted, a
+   * chunk is missing, a later snapshot exists, or {@code epoch} is not the current epoch.
    */
   CompletionStage<Void> completeSnapshot(StoredSnapshot snapshot, long epoch);
 

@@ -30,7 +30,7 @@ final class CoreState {
   /** The last entry that the state machine has applied. */
   long applied;
 
-  /** The weight of the entries between applied and handedOut. */
+  /** The weight of the entries after {@code applied}, up to {@code handedOut}. */
   long applyingBytes;
 
   /** The weight of the entries that were handed out and are not durable here yet. */
@@ -118,8 +118,8 @@ final class CoreState {
   }
 
   /**
-   * Becomes a follower of {@code newLeader} (0: not known yet) in {@code newTerm}, which is not
-   * older.
+   * Becomes a follower of {@code newLeader} (0 if unknown) in {@code newTerm}, which must be at
+   * least the current term.
    */
   void becomeFollower(long newTerm, long newLeader) {
     enterTerm(newTerm, newTerm == term ? vote : 0);
@@ -144,9 +144,7 @@ final class CoreState {
     }
   }
 
-  /**
-   * Enters a term, with a vote in it. Both must be durable before another member learns of them.
-   */
+  /** Sets the term and the vote. Both must be durable before another member learns of them. */
   void enterTerm(long newTerm, long newVote) {
     InvariantViolation.check(newTerm >= term, "terms never decrease");
     InvariantViolation.check(

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the effects of one step. */
 final class EffectsBuilder {
-  // Marks a message that waits for everything that this step persists; the token is known at the
-  // end of the step.
+  // The token for a message that must wait for this step's persist, whose real token is known only
+  // at the end of the step.
   private static final long AFTER_THIS_STEP = -1;
 
   private final List<Effects.Outgoing> send = new ArrayList<>(4);
@@ -97,9 +97,8 @@ final class EffectsBuilder {
       } else if (outgoing.message().header().term() >= state.term) {
         result.add(new Effects.Outgoing(outgoing.message(), token));
       }
-      // Otherwise the term has changed within this step. The message is dropped: its receiver has
-      // no use for it, and the entries that it acknowledges may have been replaced before they were
-      // persisted.
+      // The term has changed within this step, so drop the message. Its receiver has no use for it,
+      // and the entries that it acknowledges may have been replaced before they were persisted.
     }
     return result;
   }

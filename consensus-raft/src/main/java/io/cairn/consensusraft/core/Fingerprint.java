@@ -11,7 +11,8 @@ final class Fingerprint {
   private long hash = 0x9e3779b97f4a7c15L;
 
   Fingerprint add(long value) {
-    // The finalizer of SplitMix64 after a rotation: order matters, and every bit spreads.
+    // Rotate, then apply the finalizer of SplitMix64, so that order matters and every input bit
+    // affects the result.
     long z = Long.rotateLeft(hash, 23) ^ (value + 0x9e3779b97f4a7c15L);
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

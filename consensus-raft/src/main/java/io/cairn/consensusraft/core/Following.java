@@ -71,7 +71,8 @@ final class Following {
       return;
     }
     state.log.resetTo(point.index(), point.term(), state.handedOut, state.out);
-    // All entries of the old log from the snapshot's index on are void, durable or not.
+    // All entries of the old log from the snapshot's index on are invalid, even if they were
+    // durable.
     state.durability.truncatedFrom(point.index());
     state.commit = point.index();
     state.handedOut = point.index();
@@ -151,7 +152,8 @@ final class Following {
   }
 
   private void reject(long leader, long prev, long prevTerm) {
-    // Where this log has a newer term than the leader has at {@code prev}, the logs cannot agree.
+    // Skip entries whose term is newer than the leader's term at {@code prev}, because they cannot
+    // match the leader's log.
     long hint = Math.max(state.commit, state.log.lastWithTermAtMost(prev, prevTerm, state.commit));
     state.out.sendDurably(
         new Message.AppendRejected(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * memory, until their content is read back.
  */
 final class Log {
-  // Entry i is at i & (ring.length - 1); the length is a power of two.
+  // A ring buffer with entry i at index i & (ring.length - 1). Its length is a power of two.
   private @Nullable Entry[] ring;
 
   /**
@@ -48,7 +48,9 @@ final class Log {
    */
   private @Nullable Entry shared;
 
-  /** The lowest index that was handed out earlier and is void; 0 for none. */
+  /**
+   * The lowest index that was handed out for persisting and has since been truncated; 0 for none.
+   */
   private long truncatedFrom;
 
   Log(long base, long baseTerm, long cut) {
@@ -199,7 +201,7 @@ final class Log {
     }
   }
 
-  /** Replaces an entry by an equal one with another origin. */
+  /** Replaces an entry with a copy that differs only in its origin. */
   void replace(Entry entry) {
     ring[slot(entry.index())] = entry;
   }

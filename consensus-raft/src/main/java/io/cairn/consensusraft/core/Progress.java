@@ -142,7 +142,7 @@ final class Progress {
     }
   }
 
-  /** Whether this follower can take over the leadership sooner than {@code other}. */
+  /** Whether this follower can take over leadership sooner than {@code other}. */
   boolean isBetterSuccessorThan(Progress other) {
     boolean follows = state == State.REPLICATE;
     return follows == (other.state == State.REPLICATE) ? match > other.match : follows;

@@ -11,10 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's part in Raft, as a function from state and inputs to the next state and effects.
+ * The Raft state machine of one member: a function from a state and inputs to the next state and
+ * effects.
  *
- * <p>The object changes in place, and offers {@link #copy} and {@link #fingerprint} for use as a
- * value. It is confined to the thread that steps it.
+ * <p>The object is mutable; {@link #copy} and {@link #fingerprint} let callers treat it as a value.
+ * It is confined to the thread that steps it.
  */
 @OnLane("raft")
 public final class RaftCore {
@@ -40,7 +41,8 @@ public final class RaftCore {
    */
   public static RaftCore start(Recovered recovered, Settings settings, Rng rng) {
     InvariantViolation.check(
-        recovered.cut() <= recovered.applied(), "the log contains all entries after the applied index");
+        recovered.cut() <= recovered.applied(),
+        "the log contains all entries after the applied index");
     Log log = new Log(recovered.applied(), recovered.appliedTerm(), recovered.cut());
     recovered.entries().forEach(log::append);
     log.allPersisted();
@@ -250,7 +252,8 @@ public final class RaftCore {
 
   private void applied(long index) {
     InvariantViolation.check(
-        index <= state.handedOut, "only entries that the core has released for applying are applied");
+        index <= state.handedOut,
+        "only entries that the core has released for applying are applied");
     for (long i = state.applied + 1; i <= index; i++) {
       state.applyingBytes -= state.log.entry(i).weight();
     }
@@ -266,8 +269,7 @@ public final class RaftCore {
     int window = isSole ? 0 : state.settings.windowBytesMax();
     long done = Math.min(state.applied, state.durability.durable());
     state.log.trim(done, window);
-    // Entries that all followers hold are of no further use, except that a few of them help the
-    // next leader.
+    // Drop the entries that all followers hold, but keep a few for use by the next leader.
     state.log.trim(Math.min(done, replication.heldByAll()), Math.min(SPARE_BYTES, window));
   }
 

@@ -25,7 +25,7 @@ final class ReadIndexQueue {
   private boolean open;
 
   /**
-   * An empty queue.
+   * Creates an empty queue.
    *
    * @param firstRound the number of the first round. It differs between runs of the process, so
    *     that a late response to an earlier run is not mistaken for a response to this one

@@ -206,7 +206,7 @@ final class Replication {
       if (position == leader.followers.size() || leader.followers.get(position).id != member.id()) {
         Progress progress = new Progress(member.id(), state.log.last() + 1, state.settings);
         if (!active) {
-          // Right after the election: the first probe carries the new entry.
+          // Right after the election, the first probe carries the leader's new entry.
           progress.next = state.log.last();
         }
         progress.active = active;
@@ -332,7 +332,7 @@ final class Replication {
         state.out.sendSnapshot(progress.id);
       } else {
         progress.paging = true;
-        // With a full window, a single entry shows whether the earlier ones were lost.
+        // If the window is full, send a single entry to find out whether earlier appends were lost.
         int bytesMax = progress.inflight.full() ? 1 : state.settings.appendBytesMax();
         state.out.page(progress.id, progress.next, bytesMax);
       }

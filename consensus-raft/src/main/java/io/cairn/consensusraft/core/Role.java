@@ -76,9 +76,9 @@ sealed interface Role {
     long lastChange;
 
     /**
-     * No command is accepted before this index is applied: the entry there may remove this member's
-     * vote. If its log grew beyond that entry while the other members do not know yet that the
-     * change is committed, no other member could win this member's vote any more.
+     * No command is accepted until this index is applied, because the entry there may remove this
+     * member's vote. If this member's log grew beyond that entry before the others learn that it is
+     * committed, it would refuse to vote for any of them.
      */
     long quietUntil;
 

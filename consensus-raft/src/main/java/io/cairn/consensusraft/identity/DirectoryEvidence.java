@@ -16,7 +16,10 @@ import java.util.List;
  *     by versions that recorded none
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
-  /** The number of starts after which a copied directory can still be detected. */
+  /**
+   * The number of recent starts that are remembered, and within which a copied directory can be
+   * detected.
+   */
   static final int RUNS_MAX = 32;
 
   /** The evidence of a member that presents none. */

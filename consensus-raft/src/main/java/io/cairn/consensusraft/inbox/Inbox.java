@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class Inbox {
-  /** Proposals of this many bytes form a batch at once, however many batches are uncommitted. */
+  /**
+   * Queued proposals of this total size form a batch immediately, even if earlier batches are
+   * uncommitted.
+   */
   public static final int BATCH_BYTES_ENOUGH = 64 << 10;
 
   /** The type of an item, which decides whether it wakes the lane. */
@@ -77,7 +80,8 @@ public final class Inbox {
   private final Object lock = new Object();
   private @Nullable Object[] items = new Object[INITIAL];
   private int size;
-  // Set until the first drained(), because the start still runs on another thread.
+  // Whether the lane is scheduled. True until the first drained(), because startup still runs on
+  // another thread.
   private boolean scheduled = true;
   private boolean closed;
   private WakeUpPolicy wakeUpPolicy = WakeUpPolicy.NONE;

@@ -37,8 +37,8 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
 
   private final EventLog events;
 
-  // Incremented by the network's lanes and decremented by the raft lane. Bounded by the members,
-  // since the network accepts no others.
+  // The queued bytes per member. The network's lanes increment them, and the raft lane decrements
+  // them. The network accepts only members, which bounds the map.
   private final ConcurrentHashMap<Long, AtomicLong> waitingBytes = new ConcurrentHashMap<>();
 
   public PeerMessageReceiver(long self, Inbox inbox, EventLog events) {
@@ -52,7 +52,10 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     records = known;
   }
 
-  /** Decides about connections; until the member has started, all are accepted. */
+  /**
+   * Decides whether to refuse a connection. Until the member has started, all connections are
+   * accepted.
+   */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot) {
     PeerIncarnations known = records;

@@ -21,7 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed entries on their way to the state machine: ordinary entries, or one membership change.
+ * A run of committed entries to be passed to the state machine: either ordinary entries, or one
+ * membership change.
  */
 public final class CommittedRun {
   /** The configuration as applied so far. */
@@ -36,7 +37,8 @@ public final class CommittedRun {
     }
 
     /**
-     * The configuration in force, perhaps a moment before the state machine shows it; any thread.
+     * Returns the configuration in force, which may be slightly ahead of the state machine. Any
+     * thread may call this method.
      */
     Configuration inForce() {
       return inForce;

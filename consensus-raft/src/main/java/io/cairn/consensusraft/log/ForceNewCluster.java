@@ -35,7 +35,8 @@ public final class ForceNewCluster {
   private ForceNewCluster() {}
 
   /**
-   * Appends those entries; none if this member is the only one already.
+   * Appends entries that remove all other members. Appends nothing if this member is already the
+   * only one.
    *
    * @return the entries of the log after the applied state, and the hard state that goes with them
    */

@@ -26,7 +26,7 @@ public final class LogCompactor {
    * @param memoryBytes how many bytes of applied entries stay in memory for followers
    */
   public record Kept(long entries, long bytes, long bytesWhileSending, int memoryBytes) {
-    /** As many entries as etcd keeps. */
+    /** The default, which keeps as many entries as etcd does. */
     public static final Kept STANDARD = new Kept(5000, 64 << 20, 512 << 20, 16 << 20);
 
     /** Returns the standard limits, with the given number of log entries and of bytes in memory. */
@@ -60,7 +60,7 @@ public final class LogCompactor {
   private final LogPipeline logPipeline;
   private final Kept kept;
 
-  // At most one for each member.
+  // The pins, at most one per member.
   private final TreeMap<Long, Pin> pinned = new TreeMap<>();
 
   /** Where the log ended at the last tick. */

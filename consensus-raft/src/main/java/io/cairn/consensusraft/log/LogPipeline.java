@@ -33,7 +33,10 @@ public final class LogPipeline {
   private boolean inline = true;
   private int inFlight;
 
-  /** Lanes are created when they are first needed: a single member never needs them. */
+  /**
+   * Creates the pipeline. Its lanes are created on first use, because a single member never needs
+   * them.
+   */
   public LogPipeline(
       Supplier<Lane> logLane, Supplier<Lane> applyLane, Scheduler scheduler, Inbox inbox) {
     this.scheduler = scheduler;

@@ -24,7 +24,10 @@ public final class LogSyncs {
   private final SyncPolicy policy;
   private final BitSet busySlots = new BitSet();
 
-  /** When the latest overlapping sync takes the queued persists. This may be in the future. */
+  /**
+   * The time at which the latest overlapping sync takes the queued persists. This may be in the
+   * future.
+   */
   private long beginsAt;
 
   /** Whether persists are queued that no sync will take, because all slots were busy. */
@@ -32,7 +35,7 @@ public final class LogSyncs {
 
   private long durableToken;
 
-  /** Begins with one sync at a time. */
+  /** Creates an instance that starts with one sync at a time. */
   public LogSyncs(LogWork log, LogPipeline pipeline, TimeSource time) {
     this.log = log;
     this.pipeline = pipeline;

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("log")
 public final class LogWork {
   /**
-   * The bytes after which queued persists are synced although more are waiting. Followers
-   * acknowledge nothing before the sync, and a leader limits its unacknowledged entries.
+   * The maximum bytes per sync. A larger sync would delay a follower's acknowledgement, and the
+   * leader limits unacknowledged entries.
    */
   private static final long SYNC_BYTES = 8 << 20;
 
@@ -87,8 +87,8 @@ public final class LogWork {
   }
 
   /**
-   * Makes queued persists durable, up to the limit of one sync; null if earlier calls emptied the
-   * queue. There is a call for each persist, so none is left over.
+   * Makes queued persists durable, up to the size limit of one sync. Returns null if earlier calls
+   * have emptied the queue. The method is called once per persist, so the queue is always emptied.
    */
   public @Nullable Input persist() {
     long begun = time.nanos();

@@ -11,8 +11,9 @@ import io.cairn.spi.environment.OnLane;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one snapshot that has arrived and is not installed yet (C15). First the core decides on it,
- * then the log records it, then the state machine installs it, before applying later entries.
+ * The snapshot, if any, that has arrived but is not installed yet (C15). First the core accepts or
+ * rejects it, then the log records it, and then the state machine installs it before applying later
+ * entries.
  */
 @OnLane("raft")
 public final class PendingInstall {

@@ -15,12 +15,15 @@ import java.util.Arrays;
  */
 @OnLane("raft")
 final class SyncPolicy {
-  /** Below this duration, the additional threads cost about as much as the wait. */
+  /**
+   * Syncs overlap only if they take longer than this. For faster syncs, the extra threads cost as
+   * much as they save.
+   */
   private static final long SLOW_NANOS = 1_000_000;
 
   /**
-   * This gap allows two operations per sync on a volume that is limited to 3000 operations per
-   * second.
+   * The minimum time between the starts of two syncs. It allows two I/O operations per sync on a
+   * volume limited to 3000 IOPS.
    */
   private static final long GAP_NANOS_MIN = 700_000;
 
@@ -68,10 +71,13 @@ final class SyncPolicy {
     long median = window[window.length / 2];
     if (!overlaps) {
       serialNanos = median;
-      // Even the fastest sync must be slow: a fast disk on a busy machine has many slow ones.
+      // Require even the fastest sync to be slow, because a fast disk on a busy machine also has
+      // many slow syncs.
       overlaps = window[0] >= SLOW_NANOS && now - retryAt >= 0;
     } else if (median > serialNanos + serialNanos / 2) {
-      overlaps = false; // Serial syncs have the same latency, with fewer operations.
+      // Overlapping does not help here: serial syncs have the same latency with fewer I/O
+      // operations.
+      overlaps = false;
       retryAt = now + Scale.nanos(RETRY_NANOS);
     } else if (median < Math.max(SLOW_NANOS, serialNanos / 2)) {
       overlaps = false; // The disk has become faster, so it is measured again.

@@ -33,7 +33,7 @@ public final class ForwardedProposals {
   private final int payloadBytesMax;
   private final long recoveredTerm;
 
-  // One for each member that has ever forwarded a proposal; few.
+  // One window for each member that has ever forwarded a proposal.
   private final TreeMap<Long, Window> windows = new TreeMap<>();
 
   /**
@@ -100,7 +100,8 @@ public final class ForwardedProposals {
     try {
       change = ChangeFormat.decode(payload);
     } catch (IllegalArgumentException e) {
-      // This kind of change comes from a later version. Every member would have to know it.
+      // This kind of change comes from a newer release. Refuse it, because every member must be
+      // able to apply it.
       refuse(origin, Refusal.CHANGE_REFUSED);
       return;
     }

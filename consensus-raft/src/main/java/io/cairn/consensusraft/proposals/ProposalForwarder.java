@@ -129,8 +129,8 @@ public final class ProposalForwarder {
   }
 
   /**
-   * The proposal of an entry that came back, if this process sent it and its outcome is still open;
-   * else null.
+   * Returns the proposal of a replicated entry, if this process forwarded it and its outcome is
+   * still unknown; otherwise null.
    */
   @Nullable PendingProposal take(Forwarded forwarded) {
     return isOwn(forwarded) ? take(forwarded.sequence()) : null;
@@ -158,8 +158,7 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Derives from a committed entry which other proposals are certainly lost, and adds them to
-   * {@code back}.
+   * Finds the proposals that a committed entry proves to be lost, and adds them to {@code back}.
    */
   public void handedOut(Entry entry, Deque<PendingProposal> back) {
     if (entry.origin() == null && mayBeProposed(entry.kind())) {

@@ -312,7 +312,9 @@ public final class ProposalTracker {
     return back;
   }
 
-  /** Drops the proposal or change of an origin, unless its caller has the outcome already. */
+  /**
+   * Drops the proposal or change of an origin, unless its caller has already been told the outcome.
+   */
   private void end(Object origin, DropReason reason) {
     if (origin instanceof Forwarded forwarded) {
       PendingProposal own = proposalForwarder.take(forwarded);

@@ -25,14 +25,14 @@ import java.util.List;
  */
 @OnLane("raft")
 final class ElectionTickAdvance {
-  /** The ticks that remain for a first message from a leader. */
+  /** The number of ticks that the member still waits for a leader after skipping ahead. */
   private static final int TICKS_LEFT = 2;
 
   private final RaftCore core;
 
   /**
-   * The number of ticks without a leader after which {@link #TICKS_LEFT} ticks of the shortest
-   * timeout remain.
+   * The number of ticks without a leader after which only {@link #TICKS_LEFT} ticks of the shortest
+   * election timeout remain.
    */
   private final int silentTicks;
 

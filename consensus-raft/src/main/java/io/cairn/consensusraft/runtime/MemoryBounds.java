@@ -16,8 +16,8 @@ record MemoryBounds(int inflightBytes, int pendingBytes, long backlogBytes) {
   private static final int MIB = 1 << 20;
 
   /**
-   * The bounds for a member whose own proposals may have {@code waitingBytes}, a sixteenth of its
-   * heap.
+   * Returns the bounds for a member whose own proposals may take {@code waitingBytes}, which is a
+   * sixteenth of its heap.
    */
   static MemoryBounds of(long waitingBytes) {
     long heapShare = waitingBytes * 16 / 6;

@@ -26,7 +26,7 @@ public record RaftSizes(
     this(wal, kept, appendBytesMax, inflightMax, Long.MAX_VALUE);
   }
 
-  /** The sizes of real members. */
+  /** The sizes that production members use. */
   public static final RaftSizes STANDARD =
       new RaftSizes(
           WalOptions.in(RaftConsensus.DIRECTORY), LogCompactor.Kept.STANDARD, 512 << 10, 512);

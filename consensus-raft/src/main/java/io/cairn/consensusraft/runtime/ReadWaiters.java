@@ -44,7 +44,7 @@ final class ReadWaiters {
 
   private final LongAdder timedOut = new LongAdder();
 
-  /** The open group, or a new one that fails if it gets no response in time. */
+  /** Returns the open group, or creates one with a deadline. */
   Group openAt(long now, long timeoutNanos) {
     Group group = open;
     if (group == null) {

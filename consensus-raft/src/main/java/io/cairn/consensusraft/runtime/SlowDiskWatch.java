@@ -15,7 +15,10 @@ import io.cairn.spi.environment.TimeSource;
  */
 @OnLane("raft")
 final class SlowDiskWatch {
-  /** The disk is slow if an entry becomes durable here this long after it was committed. */
+  /**
+   * The disk counts as slow if an entry becomes durable on this member this long after it was
+   * committed.
+   */
   private static final long LAG_NANOS = 20_000_000;
 
   /** Ticks are counted instead of time, so that a pause of the process does not count. */

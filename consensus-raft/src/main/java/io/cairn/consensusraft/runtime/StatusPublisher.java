@@ -36,8 +36,8 @@ final class StatusPublisher {
   private volatile long readable = Consensus.NO_INDEX;
   private volatile ConsensusStatus status;
 
-  // Written by the raft lane, read by any thread. The indexes that other members have acknowledged,
-  // while this one leads; alternating ids and indexes, in an array that is never changed.
+  // The indexes that other members have acknowledged while this member leads, as an immutable array
+  // of alternating IDs and indexes. Written by the raft lane, read by any thread.
   private volatile long[] acknowledged = {};
 
   StatusPublisher(RaftCore core) {

@@ -62,7 +62,10 @@ final class BatchReader {
         content.getLong(at + WalFormat.BATCH_DURABLE_OFFSET));
   }
 
-  /** Where the batch whose header is at {@code at} ends, if the content has all of its body. */
+  /**
+   * Returns the end of the batch whose header is at {@code at}, if the content includes its whole
+   * body.
+   */
   int end(int at) {
     return at + WalFormat.BATCH_HEADER_BYTES + content.getInt(at + WalFormat.BATCH_BODY);
   }

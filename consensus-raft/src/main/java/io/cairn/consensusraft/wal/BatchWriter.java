@@ -61,9 +61,9 @@ final class BatchWriter {
     buffer.putInt(at + WalFormat.FRAME_LENGTH, length);
     buffer.putLong(at + WalFormat.FRAME_TERM, term);
     buffer.putLong(at + WalFormat.FRAME_INDEX, index);
-    // The upper half holds the id of the key that the payload is encrypted with; none yet.
+    // The upper half is reserved for the ID of the payload's encryption key, and is zero.
     buffer.putLong(at + WalFormat.FRAME_KIND, kind | (format & 0xffL) << 8 | (flags & 0xffL) << 16);
-    // The last word first: its unused bytes become zeros.
+    // Zero the last word first, so that its unused bytes are zero after the payload is copied.
     if ((length & 7) != 0) {
       buffer.putLong(at + size - 8, 0);
     }

@@ -12,9 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments found when a log is opened, with their files open. The segments in use form a
- * sequence without gaps. Segments after them are prepared segments, and segments before a gap are
- * left over.
+ * The segments found when a log is opened, with their files open. The segments in use have
+ * consecutive numbers. Later segments are preallocated, and segments before a gap are obsolete.
  */
 final class FoundSegments implements AutoCloseable {
   private final Disk disk;

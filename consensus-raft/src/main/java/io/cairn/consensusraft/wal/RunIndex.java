@@ -59,7 +59,8 @@ final class RunIndex {
     }
     Run last = runs.peekLast();
     if (last != null && last.last >= index) {
-      // The entries from here on are elsewhere: the remaining batches of this run are void.
+      // The entries from this index on have been replaced, so the remaining batches of this run are
+      // invalid.
       last.last = index - 1;
       last.closed = true;
     }

@@ -58,7 +58,7 @@ record SegmentHeader(
     ByteBuffer in = ByteBuffer.allocate(WalFormat.FIRST_BATCH).order(ByteOrder.LITTLE_ENDIAN);
     segment.read(0, in);
     in.flip();
-    // The second copy comes first, because only that one is marked as continued.
+    // Read the second copy first, because only that copy can be marked as continued.
     for (int at = WalFormat.HEADER_BYTES; at >= 0; at -= WalFormat.HEADER_BYTES) {
       if (in.getLong(at + 4) != WalFormat.SEGMENT_MAGIC || in.getInt(at) != checksum(in, at)) {
         continue;
@@ -84,7 +84,7 @@ record SegmentHeader(
   private void writeCopy(ByteBuffer out, int at) {
     out.putLong(at + 4, WalFormat.SEGMENT_MAGIC);
     out.putInt(at + 12, WalFormat.VERSION);
-    out.putInt(at + 16, 0); // The id of the segment's encryption key; none yet.
+    out.putInt(at + 16, 0); // This field is reserved for the ID of the segment's encryption key.
     out.putInt(at + 20, 0);
     out.putLong(at + 24, identity.clusterId());
     out.putLong(at + 32, identity.memberId());

@@ -48,8 +48,8 @@ final class SegmentPreparer {
   private final Lane background;
   private final EventLog log;
 
-  // Bounded by readyMin; filled under the making lock, in the order of sequences; emptied by the
-  // log.
+  // The prepared segments in sequence order, at most readyMin. Filled under the lock {@code
+  // making}, and emptied by the log.
   private final ConcurrentLinkedQueue<Segment> ready = new ConcurrentLinkedQueue<>();
   // At most one refill is in flight: set by the thread that schedules it, cleared by the refill as
   // it begins.
@@ -72,7 +72,7 @@ final class SegmentPreparer {
     this.log = log;
   }
 
-  /** Whether a file of that name is one to be recycled, or one that is being prepared. */
+  /** Whether a file with this name is being recycled or prepared. */
   static boolean owns(String name) {
     return name.equals(PREPARING) || name.startsWith(SPARE_PREFIX);
   }
@@ -175,7 +175,7 @@ final class SegmentPreparer {
     for (Segment segment : obsolete) {
       segment.file().close();
       if (closed) {
-        continue; // Recovery at the next start recycles it.
+        continue; // The next start recycles this segment during recovery.
       }
       // One spare beyond the prepared segments is enough: the log is compacted about as fast as it
       // grows.
@@ -209,7 +209,7 @@ final class SegmentPreparer {
     disk.rename(source, path);
     disk.syncDirectory(options.directory());
     DiskFile file = disk.open(path);
-    // This comes last, so that after a failure the next attempt replaces this file. An unused file
+    // Advance the sequence last, so that a retry after a failure replaces this file. An unused file
     // between segments in use would be mistaken for a damaged segment at the next start.
     nextSequence = sequence + 1;
     return new Segment(sequence, path, file, WalFormat.salt(identity, sequence));

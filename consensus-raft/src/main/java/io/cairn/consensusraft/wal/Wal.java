@@ -39,7 +39,7 @@ public final class Wal implements AutoCloseable {
   private static final int PAGE_BYTES = 4096;
   private static final byte[] PADDING = new byte[PAGE_BYTES];
 
-  // Larger persists take several writes before their one sync.
+  // The size of the write buffer. A larger persist takes several writes, followed by one sync.
   private static final int BUFFER_BYTES = 4 << 20;
   private static final int INITIAL_BUFFER_BYTES = 256 << 10;
 

@@ -7,13 +7,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/** The layout of the log's files; the package description draws it. */
+/** The layout of the log's files. The package description has a diagram. */
 final class WalFormat {
   static final int VERSION = 1;
 
   static final int HEADER_BYTES = 512;
 
-  /** Two headers, so that a single lost sector cannot make a used segment look unused. */
+  /**
+   * The offset of the first batch. Two copies of the header precede it, so that one lost sector
+   * cannot make a used segment look unused.
+   */
   static final int FIRST_BATCH = 2 * HEADER_BYTES;
 
   static final int BATCH_HEADER_BYTES = 48;

@@ -21,7 +21,7 @@ public record WalOptions(String directory, int segmentBytes, int readyMin) {
     }
   }
 
-  /** Segments of 16 MiB, two of them ready. */
+  /** Returns the default options: segments of 16 MiB, two of which are preallocated. */
   public static WalOptions in(String directory) {
     return new WalOptions(directory, 16 << 20, 2);
   }

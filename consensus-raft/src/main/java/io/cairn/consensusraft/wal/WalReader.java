@@ -17,8 +17,8 @@ import java.util.List;
 @OnLane("log")
 final class WalReader {
   /**
-   * How much is read at a time. The batches of a single busy client are small, and two reads for
-   * each would take most of the time.
+   * The number of bytes read at a time. Batches can be small, and reading each one separately would
+   * take most of the time.
    */
   private static final int PIECE_BYTES = 256 << 10;
 

@@ -23,7 +23,10 @@ final class WalRecovery implements AutoCloseable {
   private final FoundSegments found;
   private final Replay replay;
 
-  /** The loaded segment, from its beginning; as large as a segment once there is one. */
+  /**
+   * The content of the loaded segment. The buffer is allocated, at the size of a segment, when the
+   * first segment is loaded.
+   */
   private ByteBuffer content = ByteBuffer.allocate(0);
 
   private final List<Segment> usedSegments = new ArrayList<>();
@@ -163,14 +166,14 @@ final class WalRecovery implements AutoCloseable {
     while (dirtyEnd > at && content.getLong(dirtyEnd - 8) == 0) {
       dirtyEnd -= 8;
     }
-    // A recycled segment has old batches after the end of the log, which are not a torn write. But
-    // the bytes after the last valid batch must not be mistaken for its successor, so everything up
-    // to the last batch of this segment's present use is overwritten.
+    // A recycled segment has old batches after the end of the log, which are not a torn write.
+    // Overwrite everything up to the last batch written since the recycling, so that stale bytes
+    // cannot be mistaken for the next batch.
     if (lastSign > at) {
       tornBytes += lastSign - at;
       overwrite(segment, at, Math.min(dirtyEnd, lastSign));
     } else if (at < dirtyEnd) {
-      // At least the position of the next batch header must be cleared of a partial header.
+      // Always clear the position of the next batch header, which may hold a partial header.
       overwrite(segment, at, Math.min(dirtyEnd, at + WalFormat.BATCH_HEADER_BYTES));
     }
   }

@@ -8,8 +8,8 @@ import io.cairn.spi.store.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * The payload of configuration entries: kind (1 byte), member (8 bytes, big endian), context. Codes
- * are in the log of every member: never renumber.
+ * The payload format of configuration entries: kind (1 byte), member (8 bytes, big endian),
+ * context. The codes are stored in the log and must never change.
  */
 public final class ChangeFormat {
   private static final int HEADER_BYTES = 9;

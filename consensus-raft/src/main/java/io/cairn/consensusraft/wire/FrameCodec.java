@@ -22,7 +22,7 @@ public final class FrameCodec {
   /** The version that this code writes, and the only one it reads. */
   public static final int VERSION = 1;
 
-  // Codes of messages and of kinds of origins: never renumber.
+  // The codes of messages and of origin kinds. They are wire format and must never change.
   private static final int VOTE_REQUEST = 1;
   private static final int VOTE_RESPONSE = 2;
   private static final int APPEND_REQUEST = 3;

@@ -6,7 +6,7 @@ public final class MalformedException extends Exception {
   private static final long serialVersionUID = 1L;
 
   MalformedException(String message) {
-    // Without a stack trace: a hostile peer must not be able to make this member busy.
+    // Omit the stack trace, so that a hostile peer cannot make this member do expensive work.
     super(message, null, false, false);
   }
 }

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 
-/** A store with example data, to be looked at in its console. */
+/** A store with example data, for trying out the console. */
 public final class ExampleStore implements AutoCloseable {
   private static final long DAY_SECONDS = 86_400;
 
@@ -29,7 +29,7 @@ public final class ExampleStore implements AutoCloseable {
     }
   }
 
-  /** Starts a store on a free port of this machine. It keeps nothing when it ends. */
+  /** Starts an in-memory store on a free local port. */
   public static ExampleStore open(Path folder) throws StartException {
     var server =
         EmbeddedServer.start("--data-dir=" + folder, "--backend=memory", "--log-level=warn");
@@ -61,7 +61,7 @@ public final class ExampleStore implements AutoCloseable {
         "config/log.xml",
         "<log level=\"info\"><file name=\"web.log\"><keep>7 days</keep></file></log>");
 
-    // An entry that is there as long as its instance renews the lease.
+    // This entry exists as long as its instance renews the lease.
     var leases = server.store().lease();
     long lease = leases.grant(Caller.LOCAL, 0, DAY_SECONDS).toCompletableFuture().join().id();
     put(new PutRequest(utf8("instances/web-1"), utf8("10.0.0.7:443"), lease, false, false, false));

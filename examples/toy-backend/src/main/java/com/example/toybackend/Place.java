@@ -5,7 +5,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A key of one of the tables, which share a map: ordered by table, then as S1 demands. */
+/** A key of the map that all tables share. Keys are ordered by table, and then as S1 requires. */
 record Place(String table, Bytes key) implements Comparable<Place> {
   /**
    * The entries of a table from {@code from} (inclusive) to {@code to} (exclusive). An empty {@code

@@ -86,7 +86,7 @@ final class ToyEngine implements StorageEngine {
     return new StorageSize(bytes, bytes);
   }
 
-  /** There is nothing to return: each barrier writes a file without unused space (S10). */
+  /** There is nothing to reclaim, because each barrier writes a file without unused space (S10). */
   @Override
   public void reclaim() {
     requireOpen();

@@ -31,12 +31,11 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 
 /**
- * The file with everything as of the last barrier, in the format of gzip, which ends with a
- * checksum. It is written next to the old one, synced, and renamed, so a complete file always
- * exists (S4).
+ * The file with all data as of the last barrier, in gzip format, which ends with a checksum. A new
+ * file is written, synced, and renamed over the old one, so a complete file always exists (S4).
  */
 record ToyFile(Path directory, Path content, DirectoryLock lock) {
-  /** Takes the directory for one engine alone (S9). */
+  /** Locks the directory for one engine (S9). */
   static ToyFile lock(Path directory) {
     return new ToyFile(directory, directory.resolve("content"), DirectoryLock.acquire(directory));
   }
@@ -45,7 +44,7 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
     List<String> names = asked.stream().map(Table::name).toList();
     NavigableMap<Place, Bytes> entries = new TreeMap<>();
     try (InputStream file = new GZIPInputStream(Files.newInputStream(content))) {
-      // All of it first: the checksum stands at the end.
+      // Read the whole file first, because the checksum is at the end.
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(file.readAllBytes()));
       while (in.available() > 0) {
         String table = in.readUTF();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class LoginQueue {
   /**
-   * The most logins in flight. They add little to other traffic, and the limit still permits
-   * thousands of logins a second.
+   * The maximum number of logins in flight. They add little to other traffic, and the limit still
+   * permits thousands of logins a second.
    */
   static final int RUNNING_MAX = 16;
 

@@ -49,7 +49,7 @@ final class ClusterLimits {
     known.put(context.options().memberId(), own);
     this.indexBytes = smallest(MemoryLimits::indexBytes);
     this.leases = smallest(MemoryLimits::leases);
-    // Members without a limit run in tests, where all of them are configured alike.
+    // Only tests run members without a limit, and there all members have the same configuration.
     isFresh.set(own.indexBytes() == Long.MAX_VALUE);
   }
 

@@ -15,8 +15,8 @@ import io.cairn.spi.memory.ClientMemory;
 @ThreadSafe
 public final class HeapShares {
   /**
-   * The size of the replicated state is rounded down to a multiple of the clients' limit divided by
-   * this number.
+   * The size of the replicated state is rounded down in steps of 1/STEPS of the client memory
+   * limit.
    */
   private static final int STEPS = 64;
 

@@ -34,15 +34,15 @@ import java.util.concurrent.atomic.LongAdder;
  */
 @ThreadSafe
 public final class MemoryAdmission {
-  /** This many leases are allowed with any amount of memory. */
+  /** The minimum lease limit, which applies however small the memory is. */
   public static final int LEASES_MIN = 10_000;
 
   /** The heap memory of a lease without keys, on the leader. */
   static final int LEASE_BYTES = 288;
 
   /**
-   * Writes up to this cost are not counted while they are in flight. The bound on waiting proposals
-   * keeps their sum at a few megabytes.
+   * Writes up to this cost are not counted while they are in flight. The limit on waiting proposals
+   * keeps their total to a few megabytes.
    */
   private static final long UNCOUNTED_BYTES_MAX = 256;
 

@@ -42,19 +42,25 @@ public final class Compactor {
 
   private static final long PAUSE_NANOS = 2_000_000;
 
-  /** The least number of records freed per pause, however few are written: 25 000 per second. */
+  /**
+   * The minimum number of records freed per pause, even without writes. It amounts to 25 000 per
+   * second.
+   */
   private static final long FREED_PER_PAUSE_MIN = 50;
 
   /**
-   * The least number of records freed per pause while a client waits: 100 000 per second, etcd's
-   * rate with its default settings.
+   * The minimum number of records freed per pause while a client waits. It amounts to 100 000 per
+   * second, etcd's default rate.
    */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
 
   /** Pieces between two pauses while a client waits, if the rate allows. */
   private static final int PIECES_PER_TURN_AWAITED = 8;
 
-  /** Pauses without a write after which a member counts as idle: a tenth of a second. */
+  /**
+   * The number of pauses without a write after which a member counts as idle. They last 100 ms in
+   * total.
+   */
   private static final int QUIET_PAUSES = 50;
 
   /** The number of changes waiting for the engine at which compaction pauses. */
@@ -299,9 +305,9 @@ public final class Compactor {
   }
 
   /**
-   * Returns whether nothing has been written for a while. If there were recent writes, it raises
-   * the number of records that may be freed. A single pause without writes proves little, because
-   * on a busy machine the writers may just be waiting for a CPU.
+   * Returns whether there have been no writes for several pauses. After recent writes, it instead
+   * raises the number of records that may be freed. One pause without writes is not enough, because
+   * the writers may just be waiting for a CPU.
    */
   private boolean isIdle(ReplicatedState state, long freedMin) {
     long revision = state.revision();

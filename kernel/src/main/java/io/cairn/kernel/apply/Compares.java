@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 public final class Compares {
   /**
-   * The most records that are read at a time. Applying waits for them on every member. One batched
-   * lookup is much faster than several single ones, but each record may be very large.
+   * The maximum number of records that are read at a time. Applying waits for them on every member.
+   * One batched lookup is much faster than several single ones, but each record may be very large.
    */
   static final int READ_AT_ONCE = 16;
 
@@ -53,7 +53,7 @@ public final class Compares {
 
   private boolean holds(Compare compare) {
     if (compare.range().isSingle() && isInRecordOfKey(compare.target())) {
-      // Almost every transaction has such a comparison of a single key, which needs no cursor.
+      // Fast path: most comparisons concern a single key and need no cursor.
       KeyRecord key = index.get(compare.range().key(), IndexReader.LATEST);
       return key == null
           ? holdsForMissingKey(compare)
@@ -93,7 +93,7 @@ public final class Compares {
     long[] mains = new long[READ_AT_ONCE];
     int[] subs = new int[READ_AT_ONCE];
     @Nullable Bytes[] found = new Bytes[READ_AT_ONCE];
-    // The first value often decides.
+    // Read the first value separately, because it often decides the result.
     int atOnce = 1;
     boolean more = true;
     while (more) {

@@ -43,7 +43,7 @@ final class HistoryPart {
     this.partition = loader.partition(partition);
   }
 
-  /** Loads revisions concurrently with other parts, until the loader is crowded. */
+  /** Loads revisions concurrently with other parts, until the loader needs to merge its runs. */
   void loadConcurrently(StorageView view, BiConsumer<Bytes, Bytes> witness) {
     read(view, to, Long.MAX_VALUE, witness);
     partition.pause();

@@ -64,7 +64,9 @@ public final class KeySpace {
   /** The memory overhead of a record. */
   private static final int RECORD_BYTES = 40;
 
-  /** The most keys of a range, and the most key bytes, that are collected at a time. */
+  /**
+   * The maximum number of keys of a range, and the most key bytes, that are collected at a time.
+   */
   private static final int DELETED_AT_ONCE = 1000;
 
   private static final int DELETED_AT_ONCE_BYTES = 1 << 20;
@@ -132,7 +134,10 @@ public final class KeySpace {
     return revision;
   }
 
-  /** The revision that a read sees: the entry's own once it has changed something. */
+  /**
+   * The revision that a read sees. Once the entry has changed something, this is the entry's own
+   * revision.
+   */
   long visibleRevision() {
     return nextSub == 0 ? revision : revision + 1;
   }
@@ -169,8 +174,8 @@ public final class KeySpace {
    */
   boolean end() {
     if (flushedAhead) {
-      // Readers look for the whole revision in the engine as soon as any of its records has left
-      // memory.
+      // Flush the rest too: once any record of a revision has left memory, readers look for the
+      // whole revision in the engine.
       flush.flushAhead(recent.unpublished());
       flushedAhead = false;
     }
@@ -256,8 +261,9 @@ public final class KeySpace {
   }
 
   /**
-   * Commits the entry's records so far if there are many. A deletion of very many keys, or puts
-   * that keep large values, can write more than the heap holds, on every member and at each replay.
+   * Commits the records that the entry has written so far, if there are many. Otherwise a huge
+   * deletion, or puts that keep large values, could exhaust the heap on every member and at every
+   * replay.
    */
   private void makeRoom() {
     if (flush.isBehind(recent.end())) {

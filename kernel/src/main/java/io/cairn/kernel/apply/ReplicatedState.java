@@ -59,8 +59,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("apply")
 public final class ReplicatedState implements StateMachine {
   /**
-   * The fail point at which a command of this member is decoded from its bytes although the decoded
-   * form is available.
+   * A probe that makes this member decode its own command from bytes, although the decoded form is
+   * available.
    */
   public static final String DECODE_AGAIN = "apply.decode-again";
 
@@ -228,7 +228,8 @@ public final class ReplicatedState implements StateMachine {
       InvariantViolation.check(
           point.appliedIndex() > appliedIndex,
           "an installed snapshot is newer than the applied state");
-      InvariantViolation.check(mutations.isEmpty(), "no changes are pending when a snapshot is installed");
+      InvariantViolation.check(
+          mutations.isEmpty(), "no changes are pending when a snapshot is installed");
       registries.replaceWith(received.registries());
       try (StorageView view = received.store().engine().view()) {
         registries.access().load(view);

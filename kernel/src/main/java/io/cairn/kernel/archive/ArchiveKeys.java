@@ -40,8 +40,8 @@ public final class ArchiveKeys {
     }
 
     /**
-     * Derives the AES key of one object. Each object has its own, so no AES key is overused however
-     * many objects there are.
+     * Derives the AES key of one object. A separate key per object keeps AES-GCM within its usage
+     * limits, however many objects there are.
      */
     SecretKeySpec ofObject(String name) {
       return new SecretKeySpec(derive("object " + name), "AES");
@@ -99,7 +99,10 @@ public final class ArchiveKeys {
     return new ArchiveKeys(keys, true);
   }
 
-  /** Only the key that encrypts. It reads exactly the objects that it could have written. */
+  /**
+   * Returns only the current encryption key, which decrypts exactly the objects that it has
+   * encrypted.
+   */
   public ArchiveKeys withoutOlderKeys() {
     return keys.isEmpty() ? this : new ArchiveKeys(keys.subList(0, 1), false);
   }

@@ -17,8 +17,8 @@ public sealed interface Item {
   record RowChange(Mutation mutation) implements Item {}
 
   /**
-   * The preceding items lead to {@code point}, which the cluster had reached at the time {@code
-   * millis}.
+   * Marks that the preceding items lead to {@code point}, which the cluster had reached at the time
+   * {@code millis}.
    */
   record Reached(Point point, long millis, long compactRevision) implements Item {}
 

@@ -30,7 +30,8 @@ public final class SegmentWriter {
   /** Creates a writer for objects of about {@code objectBytes}. */
   public SegmentWriter(Timeline timeline, int objectBytes, Rng rng) {
     this.timeline = timeline;
-    // The last item of an object usually fits into the remaining quarter.
+    // An object counts as full at three quarters of its size, so that its last item usually still
+    // fits.
     this.fullBytes = objectBytes - objectBytes / 4;
     this.rng = rng;
     this.buffer = new ObjectBuffer(objectBytes);

@@ -51,7 +51,7 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
       if (NAME.matcher(found.getFirst()).matches()) {
         names.add(found.getFirst());
       }
-      // This character follows the slash, so the next listing begins after the directory.
+      // '0' is the character after '/', so the next listing begins after this directory.
       after = found.getFirst() + "0";
     }
   }

@@ -51,7 +51,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   private long headMillis;
 
   /**
-   * The index from which the deltas can be restored, because a base leads to them; {@link
+   * The first index from which the deltas can be restored because a base exists for it; {@link
    * Long#MAX_VALUE} if no such base is known.
    */
   private long basedIndex = Long.MAX_VALUE;

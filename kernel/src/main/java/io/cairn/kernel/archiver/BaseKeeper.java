@@ -34,10 +34,13 @@ final class BaseKeeper {
   private static final long SURVEY_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final long BASE_AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
-  /** The bytes that a restore could download in the time that it spends on one more request. */
+  /**
+   * The cost of one request in bytes: a restore could download this much in the time that one
+   * request takes.
+   */
   private static final long REQUEST_BYTES = 128 << 10;
 
-  /** While the cost of the deltas is below this value, it never triggers a new base. */
+  /** Deltas whose total cost is below this value never trigger a new base. */
   private static final long COST_MIN = 1L << 30;
 
   private final ArchiveSources sources;
@@ -118,7 +121,7 @@ final class BaseKeeper {
     worker.after(expire(bases) ? 0 : Scale.nanos(SURVEY_NANOS), this::survey);
   }
 
-  /** The reason why {@code base} is no longer enough, if there is one. */
+  /** Returns the reason why a new base must replace {@code base}, if there is one. */
   private Optional<String> findReason(Segment base, Point head) throws IOException {
     var chain =
         new Predicate<Segment>() {
@@ -164,7 +167,8 @@ final class BaseKeeper {
     BaseUpload begun =
         new BaseUpload(sources, new SegmentWriter(timeline, options.objectBytes(), rng));
     upload = begun;
-    // The engine must have reached the start of the deltas, or they would not continue the base.
+    // The engine must have reached the start of the deltas, or there would be a gap between the
+    // base and the deltas.
     Worker.Step step = () -> continueBase(begun);
     worker.when(sources.flushed().flush(), step, step);
   }

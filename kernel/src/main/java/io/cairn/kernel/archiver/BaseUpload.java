@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** Uploads one base in small steps. Its content is the snapshot that a member would receive. */
 @OnLane("archive-base")
 final class BaseUpload implements AutoCloseable {
-  /** How long an object is retried. The last parts of a snapshot keep a view of the engine open. */
+  /**
+   * How long the upload of an object is retried. The time is limited, because the last parts of a
+   * snapshot keep a view of the engine open.
+   */
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
   private final ArchiveSources sources;
@@ -32,7 +35,7 @@ final class BaseUpload implements AutoCloseable {
   /** The number of objects with records; -1 until all of them are uploaded. */
   private int recordParts = -1;
 
-  /** The numbers of the snapshot, once all of it has been read. */
+  /** The snapshot's applied index and revisions, known once all of it has been read. */
   private @Nullable StoredNumbers end;
 
   private boolean finishing;
@@ -87,7 +90,8 @@ final class BaseUpload implements AutoCloseable {
   void abandon(Exception failure) {
     close();
     try {
-      // If the upload of the final object has failed, the object may exist nevertheless.
+      // Keep the parts if the upload of the final object was attempted, because that object may
+      // exist despite the failure.
       if (!finishing) {
         out.deleteParts();
       }
@@ -115,7 +119,7 @@ final class BaseUpload implements AutoCloseable {
     }
     Bytes present = Objects.requireNonNull(part);
     if (SnapshotReader.isRecordPart(present)) {
-      // The snapshot is cut at its last part of records.
+      // The snapshot's state is fixed when its last part with records is read.
       millis = sources.wallMillis();
     } else if (recordParts < 0) {
       firstLaterPart = present;

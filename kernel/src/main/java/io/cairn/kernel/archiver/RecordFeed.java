@@ -43,7 +43,7 @@ final class RecordFeed implements AutoCloseable {
   enum Outcome {
     /** All records have been copied. */
     COPIED,
-    /** Some records are on their way from the recent log to the engine. */
+    /** Some records have left the recent log but are not in the engine yet. */
     NOT_YET,
     /** Compaction has removed some records. */
     FREED
@@ -181,7 +181,7 @@ final class RecordFeed implements AutoCloseable {
     return sub == ALL ? main + 1 : main;
   }
 
-  @SuppressWarnings("ReferenceEquality") // A store has no identity other than the object.
+  @SuppressWarnings("ReferenceEquality") // Stores are compared by identity.
   private boolean isPinned(State state) {
     return state.store() == pinnedStore && pin.isKept();
   }

@@ -43,7 +43,7 @@ final class Worker {
     this.activity = activity;
   }
 
-  /** Schedules {@code step} in place of the one that is scheduled. */
+  /** Schedules {@code step}, replacing the step that is scheduled. */
   void after(long delayNanos, Step step) {
     timer.cancel();
     timer = sources.context().scheduler().after(delayNanos, lane, () -> run(step));

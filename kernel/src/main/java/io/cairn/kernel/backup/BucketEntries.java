@@ -9,15 +9,18 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a bucket in key order.
+ * Iterates over the entries of a bucket in key order.
  *
- * <p>A malicious file could contain cycles. So keys that do not ascend are refused, as are empty
- * leaves and branches, and trees deeper than any real one. Every page is then read at most once,
- * and few pages are held.
+ * <p>A malicious file could contain cycles. The cursor therefore rejects keys that do not ascend,
+ * empty leaves and branches, and implausibly deep trees. Every page is then read at most once, and
+ * few pages are held in memory.
  */
 @OnLane("caller")
 public final class BucketEntries {
-  /** A branch has at least two children, usually more than a hundred. */
+  /**
+   * The maximum depth of a tree. A branch has at least two children, and usually more than a
+   * hundred.
+   */
   private static final int DEPTH_MAX = 32;
 
   private final DatabaseReader database;

@@ -16,8 +16,8 @@ final class ChunkAssembler implements PageOutput {
   static final int CHUNK_BYTES = 32 * 1024;
 
   private final MessageDigest digest = sha256();
-  // Filled by one step of the writer and drained before the next: it holds at most one step's
-  // output plus one record.
+  // The completed chunks. Each step of the writer fills the queue, which is drained before the next
+  // step, so it holds at most one step's output plus one record.
   private final ArrayDeque<Bytes> ready = new ArrayDeque<>();
   private byte[] filling = new byte[CHUNK_BYTES];
   private int filled;
@@ -34,7 +34,7 @@ final class ChunkAssembler implements PageOutput {
 
   @Override
   public void zeros(long count) {
-    // A fresh chunk holds zeros.
+    // A new chunk is already filled with zeros.
     for (long rest = count; rest > 0; ) {
       int part = (int) Math.min(rest, CHUNK_BYTES - filled);
       rest -= part;

@@ -17,8 +17,8 @@ import java.nio.ByteOrder;
 @OnLane("caller")
 final class DatabasePage {
   /**
-   * The limit on a key and its value together. It exceeds what a member accepts, and fits into the
-   * heap.
+   * The size limit of a key and its value together. It is above the request limit of a member, but
+   * fits into the heap.
    */
   static final int ENTRY_BYTES_MAX = 32 << 20;
 

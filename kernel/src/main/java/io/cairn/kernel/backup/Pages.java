@@ -41,13 +41,16 @@ final class Pages {
   private static final int VERSION = 2;
   static final int META_BYTES = 64;
 
-  /** The pages before the first bucket are two meta pages, the list of free pages, and the root. */
+  /**
+   * The page of the free list. The first four pages are two meta pages, the free list, and the
+   * root.
+   */
   static final int FREE_LIST_PAGE = 2;
 
   static final int ROOT_PAGE = 3;
   static final int FIRST_BUCKET_PAGE = 4;
 
-  /** bbolt chooses the meta page of the next transaction by the parity of its number. */
+  /** The ID of the last transaction. Its parity determines which meta page bbolt writes next. */
   private static final long TRANSACTION = 2;
 
   private Pages() {}

@@ -55,8 +55,8 @@ public record Membership(
   }
 
   /**
-   * The newest level that all members know. While some members have not published their release, it
-   * is the cluster's current level.
+   * The highest feature level that all members support. Until every member has published its
+   * release, this is the cluster's current level.
    */
   public int commonLevel() {
     return releases.size() < members.size()

@@ -87,8 +87,8 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   }
 
   /**
-   * Stops this member once another member leads or has applied the removal. Until then the others
-   * may need this member's vote, because members that have not applied the removal still count it
+   * Stops this member once another member leads or has applied the removal. Until then this
+   * member's vote may be needed, because members that have not applied the removal still count it
    * as a voter.
    */
   private void leaveOnceReplaced() {

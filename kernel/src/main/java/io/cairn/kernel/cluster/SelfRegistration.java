@@ -78,7 +78,8 @@ final class SelfRegistration {
     } else if (present == null && rival != null && rival.learner() && sharesUrl(rival)) {
       change(MemberChange.add(self, List.of(), true, now.learners().size() + 1));
     } else if (present == null) {
-      // The last voter cannot be removed, so this member joins before it takes the URL over.
+      // The last voter cannot be removed, so this member joins first and takes over the URL
+      // afterwards.
       change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
     } else if (rival != null) {
       then(remove(rival), this::takeNextStep, this::register);

@@ -15,8 +15,9 @@ import io.cairn.spi.store.HeaderResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * While this member leads, agrees on versions: sets the API version of the cluster if it has none
- * yet, and raises the feature level once every member has published that it knows the next level.
+ * Agrees on versions while this member leads. It sets the cluster's API version if there is none
+ * yet, and raises the feature level once every member has published that it supports the next
+ * level.
  */
 @ThreadSafe
 public final class VersionAgreement {

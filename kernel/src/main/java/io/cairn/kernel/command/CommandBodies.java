@@ -287,8 +287,8 @@ final class CommandBodies {
     return new MemberAttributes(id, name, urls, version, level);
   }
 
-  // Numbers of etcd's enumerations. UNKNOWN has a number that etcd is unlikely to use; where etcd
-  // refuses unknown values, the request was refused before this point.
+  // The numbers of etcd's enumerations. UNKNOWN gets a number that etcd is unlikely to use.
+  // Requests with unknown values that etcd refuses never get this far.
 
   static final int UNKNOWN = 127;
 

@@ -8,7 +8,7 @@ package io.cairn.kernel.command;
  * that it knows the level. It never switches back.
  */
 public final class FeatureLevel {
-  /** The level of a new cluster. */
+  /** The feature level of a new cluster. */
   public static final int OLDEST = 1;
 
   /**

@@ -6,9 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the revisions that changed the keys of a range, from the records of each key. It gives
- * up after a number of keys and records, so that callers can read all revisions instead when a
- * range has many.
+ * Collects the revisions that changed a range, from the history of each key. It gives up if the
+ * range has too many keys and records, so that the caller can scan all revisions instead.
  */
 @OnLane("owner")
 final class ChangedRevisions {

@@ -230,8 +230,8 @@ final class LoadRun {
     }
   }
 
-  // Each loop has its own method, because on-stack replacement compiles the whole method, and again
-  // for each further loop.
+  // Each loop is a separate method, because on-stack replacement would compile the whole method
+  // again for each loop in it.
 
   private void count(int from, int to, int shift, int[] counts) {
     for (int i = from; i < to; i++) {

@@ -14,8 +14,6 @@ import java.util.Arrays;
 final class PageImage {
   private final byte[] bytes = new byte[Page.SIZE];
 
-  // ---- packing
-
   /** Packs some of the rows, which must fit, and writes the page. */
   void pack(PageRows rows, int from, int to, long epoch, PageMemory s, long b) {
     Arrays.fill(bytes, 0, Page.HEADER, (byte) 0);
@@ -121,8 +119,6 @@ final class PageImage {
     return heap;
   }
 
-  // ---- unpacking
-
   /** Reads a page and appends all its rows. */
   void unpack(PageMemory s, long b, PageRows rows) {
     s.read(b, bytes, 0, Page.SIZE);
@@ -192,8 +188,6 @@ final class PageImage {
     }
     return n;
   }
-
-  // ---- numbers, the lowest byte first
 
   /** Writes a number and returns where it ends. */
   private int set(int at, int width, long number) {

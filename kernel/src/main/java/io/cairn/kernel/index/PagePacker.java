@@ -66,7 +66,7 @@ final class PagePacker {
     if (shared == prefix && i > 0) {
       heapBytes += rows.heapNeed(i, shared);
     } else {
-      // Rare: the prefix only ever gets shorter while a page fills.
+      // The common prefix has shrunk, which is rare. It never grows while a page fills.
       prefix = shared;
       heapBytes = rows.heapBytes(0, rows.count, shared);
     }

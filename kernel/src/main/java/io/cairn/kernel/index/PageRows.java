@@ -45,8 +45,6 @@ final class PageRows {
     headsUsed = 0;
   }
 
-  // ---- filling
-
   /** Appends all rows of a page. */
   void load(PageMemory s, long b) {
     image.unpack(s, b, this);
@@ -175,8 +173,6 @@ final class PageRows {
     return from;
   }
 
-  // ---- packing
-
   /** The length of the common prefix of the heads of two rows. */
   int common(int i, int j) {
     int n = Math.min(length[i], length[j]);
@@ -280,8 +276,6 @@ final class PageRows {
     }
     return to - 1;
   }
-
-  // ---- separators
 
   /** The whole key of a row. */
   byte[] key(PageSlab slab, int i) {

@@ -23,8 +23,8 @@ final class PageSlab implements AutoCloseable {
   private static final long CHUNK_BYTES = (long) PAGES_PER_CHUNK * Page.SIZE;
 
   /**
-   * The most pages, 64 GiB in total. History links use eight of their 32 bits for the slot within a
-   * page.
+   * The maximum number of pages, 64 GiB in total. The limit exists because history links use 8 of
+   * their 32 bits for the slot within a page.
    */
   private static final int PAGES_MAX = 1 << (Integer.SIZE - HistoryPages.SLOT_BITS);
 
@@ -34,7 +34,7 @@ final class PageSlab implements AutoCloseable {
   private int freeCount;
   private int fresh = 1;
 
-  /** A page with undefined content. */
+  /** Allocates a page with undefined content. */
   synchronized int allocate() {
     if (freeCount > 0) {
       return free[--freeCount];

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReaderSlots {
 
-  /** Slots of 128 bytes, so that two readers do not share a cache line or a prefetched pair. */
+  /**
+   * The distance between slots: 128 bytes, so that two readers share neither a cache line nor a
+   * prefetched pair of lines.
+   */
   private static final int STRIDE = 16;
 
   private static final int PER_BLOCK = 64;
@@ -44,7 +47,8 @@ final class ReaderSlots {
     int claim(long epoch) {
       for (int i = 1; i <= PER_BLOCK; i++) {
         int slot = i * STRIDE;
-        // Reads first: failing compare-and-sets would move the cache line between cores.
+        // Read before the compare-and-set, because failing attempts would move the cache line
+        // between cores.
         if ((long) SLOT.getOpaque(slots, slot) == 0 && SLOT.compareAndSet(slots, slot, 0L, epoch)) {
           return slot;
         }

@@ -34,7 +34,7 @@ final class TreeEditor {
   private int root;
   private final PageRows leafRows = new PageRows(false);
 
-  /** Begins with an empty tree. */
+  /** Creates an editor with an empty tree. */
   TreeEditor(PageSlab slab, Reclamation reclamation) {
     this.slab = slab;
     this.reclamation = reclamation;
@@ -203,8 +203,6 @@ final class TreeEditor {
     promoted.setChild(at, right, Tree.alive(slab, right));
   }
 
-  // ---- shrinking
-
   /**
    * Removes the rows from {@code from}, inclusive, to {@code to}, exclusive, of the current leaf.
    * All of them are live. The path becomes invalid.
@@ -241,7 +239,7 @@ final class TreeEditor {
     PageRows rows = new PageRows(true);
     rows.load(memory(parent), base(parent));
     discard(path[level]);
-    // The row that becomes the first needs no key.
+    // The row that becomes the first row of an inner page needs no key.
     discardTail(rows.tailPage[i == 0 && rows.count > 1 ? 1 : i]);
     rows.remove(i);
     rows.write(0, rows.count, memory(parent), base(parent), reclamation.batch());
@@ -307,8 +305,6 @@ final class TreeEditor {
       root = child;
     }
   }
-
-  // ---- pages
 
   /** The page itself if it belongs to this batch, otherwise a copy that replaces it. */
   private int own(int page) {

@@ -25,7 +25,7 @@ final class FetchSize {
   /** The average record size of the last fetch; 0 before the first. */
   private long recordBytes;
 
-  /** The most bytes that a fetch of {@code records} may read from the engine. */
+  /** The maximum number of bytes that a fetch of {@code records} may read from the engine. */
   static long bytesMax(int records) {
     return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * Scale.bytes(BYTES_WANTED);
   }

@@ -105,7 +105,8 @@ public final class KvFacade implements KvService {
   private <R> CompletableFuture<R> checkedRange(
       Caller caller, RangeRequest request, Supplier<CompletableFuture<R>> read) {
     try {
-      // A learner may serve its own reads. It uses them to find out whether it is ready.
+      // A learner may serve reads from its own process, which uses them to find out whether it is
+      // ready.
       Reason refusal =
           request.serializable() || caller == Caller.LOCAL
               ? memberStatus.rejectionWithoutLeader(caller)
@@ -301,9 +302,8 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * Returns the permission check of a read. A read needs a credential that no change of users or
-   * roles has outdated. As in etcd, this holds even if there is no key to check: a transaction may
-   * have neither comparisons nor operations.
+   * Returns the permission check of a read. The credential must not be outdated by a change of
+   * users or roles. As in etcd, this applies even to a transaction without any keys.
    */
   private static Callers.Rejection permission(Operation operation) {
     return (access, identity) -> {

@@ -25,8 +25,8 @@ final class LocalRanges {
     long at = ReadRevision.of(request.revision(), view.state());
     RangeReader read = new RangeReader(view.keys(), request, at);
     if (records.isShort() && !request.range().isSingle()) {
-      // Counting the keys of an older revision takes a scan, so even finding out whether the read
-      // is short may be slow.
+      // Counting keys at an older revision requires a scan, so even the check for a short read may
+      // be slow.
       if (at != IndexReader.LATEST || read.keysMax() > Scale.count(ReadExecutor.SHORT_KEYS)) {
         return null;
       }

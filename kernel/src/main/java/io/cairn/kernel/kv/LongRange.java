@@ -41,7 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 final class LongRange implements LongRangeResult {
-  /** How many times a read of the newest state starts again after a compaction. */
+  /**
+   * The maximum number of attempts to read the newest state if compactions keep overtaking the
+   * read.
+   */
   private static final int ATTEMPTS = 3;
 
   private final ReadExecutor reads;
@@ -203,7 +206,7 @@ final class LongRange implements LongRangeResult {
     }
     attempt++;
     if (held != null) {
-      held = new ArrayList<>(); // Otherwise it only measures.
+      held = new ArrayList<>(); // A null list stays null: the read then only measures the range.
     }
     heldBytes = 0;
     takenBytes = 0;

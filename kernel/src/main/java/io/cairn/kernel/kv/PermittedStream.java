@@ -17,7 +17,7 @@ final class PermittedStream implements RangeStream {
   private final Supplier<@Nullable Reason> rejection;
 
   /**
-   * Checks after each part has been read.
+   * Creates a stream that checks the permission after each part has been read.
    *
    * @param rejection returns why the caller may not read any more, or null
    */

@@ -25,12 +25,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads published state: short ranges in memory on the caller's thread, all others on a read lane,
- * in chunks, between which it checks whether the caller still waits.
+ * Executes reads of the published state. Short ranges in memory are read on the caller's thread.
+ * All other reads run on a read lane in chunks, and stop if the caller is no longer waiting.
  */
 @ThreadSafe
 final class ReadExecutor {
-  /** The most keys that a read on the caller's thread may visit. */
+  /** The maximum number of keys that a read on the caller's thread may visit. */
   static final int SHORT_KEYS = 256;
 
   /** The largest response of a read on the caller's thread, unless it is a single record. */
@@ -45,7 +45,10 @@ final class ReadExecutor {
    */
   static final long FREE_BYTES = 64 << 10;
 
-  /** How many times a read of the newest state starts again after a compaction. */
+  /**
+   * The maximum number of attempts to read the newest state if compactions keep overtaking the
+   * read.
+   */
   private static final int ATTEMPTS = 3;
 
   /** A read of one state. */
@@ -263,7 +266,7 @@ final class ReadExecutor {
     private final FetchSize size = new FetchSize();
 
     /**
-     * Records for a read of {@code caller}.
+     * Creates a source of records for a read by {@code caller}.
      *
      * @param counted whether memory has to be reserved for them
      */

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks of a request that need no state, made before all others. Every method whose name begins
- * with {@code validate} returns why the request is refused, or null.
+ * Stateless checks of a request, which precede all other checks. Each {@code validate} method
+ * returns the reason to refuse the request, or null.
  */
 final class RequestChecks {
   private RequestChecks() {}

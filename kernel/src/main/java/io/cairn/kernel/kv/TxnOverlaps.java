@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * delete "from key" covers no keys, because its range end is taken literally.
  */
 final class TxnOverlaps {
-  // Transactions can be nested deeply, with most operations in the innermost one. So the smaller of
-  // two sets is added to the larger, which may be the nested transaction's.
+  // The keys that are put. When two sets are merged, the smaller is added to the larger, because
+  // deeply nested transactions may have most operations in the innermost one.
   private TreeSet<Bytes> puts = new TreeSet<>();
   // Disjoint intervals, from start (inclusive) to end (exclusive).
   private TreeMap<Bytes, Bytes> deletes = new TreeMap<>();

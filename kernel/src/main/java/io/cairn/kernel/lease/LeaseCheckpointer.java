@@ -33,7 +33,7 @@ final class LeaseCheckpointer {
   private final Scheduler scheduler;
   private final Lane lane;
   private final long intervalNanos = Scale.nanos(INTERVAL_SECONDS * NANOS_PER_SECOND);
-  // Holds at most the ids of all leases; a thousand of them are taken per second.
+  // The IDs of leases that await a checkpoint. A thousand of them are processed per second.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
   private Scheduler.@Nullable Cancellable next;
@@ -71,8 +71,8 @@ final class LeaseCheckpointer {
     while (ids.size() < Scale.count(LEASES_PER_ENTRY) && !backlog.isEmpty()) {
       ids.add(backlog.remove());
     }
-    // A renewal after this point reverts the checkpoint. It proposes that on this lane, so its
-    // entry follows the checkpoint in the log.
+    // A renewal after this point reverts the checkpoint. The renewal proposes its entry on this
+    // lane, so that entry follows the checkpoint in the log.
     List<Remaining> leases = clock.note(ids, intervalNanos / NANOS_PER_SECOND);
     if (!leases.isEmpty()) {
       // If the proposal fails, the next checkpoint follows in five minutes.

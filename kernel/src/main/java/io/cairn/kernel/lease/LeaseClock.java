@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class LeaseClock implements LeaseRegistry.Listener {
-  /** The most leases that may expire within one second after a change of leader. */
+  /** The maximum number of leases that may expire within one second after a change of leader. */
   static final int EXPIRIES_PER_SECOND = 750;
 
   /** The smallest number of leases for which deadlines are spread. */
@@ -85,8 +85,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * A time at which to check a lease. Each deadline has exactly one check. A check may come too
-   * early, because a renewal does not update the heap; it is then scheduled again.
+   * A scheduled check of a lease. Each deadline has exactly one check. Renewals do not update the
+   * heap, so a check may come too early, and is then rescheduled.
    */
   private record Check(long atMillis, Deadline deadline) {}
 
@@ -101,7 +101,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
   // Guarded by the lock, like all fields below; iterated only where the result is sorted.
   private final Map<Long, Deadline> deadlines = new HashMap<>();
   private final PriorityQueue<Check> checks = new PriorityQueue<>(BY_TIME);
-  // The term in which this member keeps deadlines; 0 while it does not.
+  // The term in which this member tracks deadlines; 0 if it is not tracking them.
   private long term;
   private long renewals;
 
@@ -109,7 +109,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
     this.time = time;
   }
 
-  /** The term in which this member keeps the deadlines, 0 if it does not. */
+  /** Returns the term in which this member tracks deadlines, or 0 if it is not tracking them. */
   long term() {
     synchronized (lock) {
       return term;
@@ -272,8 +272,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * The remaining times of those leases in {@code ids} that have more than {@code minSeconds} left.
-   * From now on each has a checkpoint, which a renewal has to revert.
+   * Returns the remaining times of the leases in {@code ids} that have more than {@code minSeconds}
+   * left. These leases are marked as checkpointed, so a renewal has to revert the checkpoint.
    */
   List<Remaining> note(List<Long> ids, long minSeconds) {
     long now = nowMillis();

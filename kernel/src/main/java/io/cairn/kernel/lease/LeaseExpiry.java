@@ -27,13 +27,13 @@ final class LeaseExpiry {
   /** The interval at which the clock is checked. */
   static final int PASS_MILLIS = 500;
 
-  /** The most leases that one pass takes. */
+  /** The maximum number of leases that one pass takes. */
   static final int LEASES_PER_PASS = 500;
 
-  /** The most revokes in flight. */
+  /** The maximum number of revokes in flight. */
   static final int OUTSTANDING_MAX = 16;
 
-  /** The fail point at which a revoke is proposed long after the decision. */
+  /** A probe that delays the proposal of a revoke until long after the decision. */
   static final String REVOKE_LATE = "lease.revoke-late";
 
   private final LeaseClock clock;
@@ -42,7 +42,7 @@ final class LeaseExpiry {
   private final Lane lane;
   private final long retryMillis;
   private final Probe probe;
-  // Bounded by LEASES_PER_PASS: a pass takes only as many as fit.
+  // The expired leases that await a revoke, at most LEASES_PER_PASS.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
   private int outstanding;
@@ -120,16 +120,15 @@ final class LeaseExpiry {
     }
   }
 
-  /** Half the time after which the clock returns the lease again. */
+  /** Returns half of the time after which the clock reports an expired lease again. */
   private long lateNanos() {
     return TimeUnit.MILLISECONDS.toNanos(retryMillis) / 2;
   }
 
   private void propose(Command.LeaseRevoke revoke) {
     CompletionStage<HeaderResult> outcome = proposer.propose(revoke);
-    // A refusal needs no action: the lease is gone, or the term is over, or the clock returns the
-    // lease again. The revoke is no longer in flight after either outcome, but only a success
-    // counts as an expiry.
+    // A refusal needs no action: the lease is gone, the term is over, or the clock will report the
+    // lease again. Only a success counts as an expiry.
     outcome.whenComplete((result, failure) -> {
       if (failure == null) {
         expired.increment();

@@ -121,8 +121,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   /**
-   * One and a half election timeouts, in whole seconds, rounded up: the smallest TTL that is
-   * granted.
+   * Returns the smallest TTL that is granted: 1.5 election timeouts, rounded up to whole seconds.
    */
   static long minTtlSeconds(int electionMillis) {
     return Math.ceilDiv(electionMillis * 3L / 2, 1000L);

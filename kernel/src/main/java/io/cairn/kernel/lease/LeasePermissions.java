@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class LeasePermissions {
-  /** The most keys that are checked on a thread that serves other clients as well. */
+  /** The maximum number of keys that are checked on a thread that also serves other clients. */
   static final int SHORT_KEYS = 256;
 
   private final LeaseRegistry leases;

@@ -8,9 +8,9 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
 
 /**
- * The stored form of a lease: under its id, 8 bytes big endian, a protobuf message with the granted
- * TTL (1) and the remaining time (2) in seconds and the index of the entry that granted it (3),
- * without zero fields.
+ * The stored form of a lease. The key is its ID (8 bytes, big endian). The value is a protobuf
+ * message with the granted TTL (1), the remaining time (2), both in seconds, and the index of the
+ * granting entry (3).
  */
 public final class LeaseRecord {
   private static final int TAG_TTL = 0x08;

@@ -77,7 +77,7 @@ final class LeaseRenewer {
     this.statePublisher = context.statePublisher();
     this.memberStatus = context.memberStatus();
     this.consensus = context.consensus();
-    // An eighth of the memory budget, as for other responses that are not streamed.
+    // The limit is an eighth of the memory budget, as for other responses that are not streamed.
     this.keysBytesMax = Math.max(KEYS_BYTES_MIN, context.options().memory().cacheBytes());
   }
 

@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hashes of the history up to the last compact revisions, taken before the compactions freed
- * anything. As in etcd, requests for exactly such a revision get the stored hash, so members can be
- * compared at a revision while it is being compacted.
+ * The history hashes at the most recent compact revisions, computed before those compactions freed
+ * anything. As in etcd, a request for such a revision gets the stored hash, so members can be
+ * compared while they compact.
  */
 @ThreadSafe
 final class CompactionHashes {

@@ -45,11 +45,13 @@ public final class EngineQuota implements Quota {
   private final Lane lane;
   private final EventLog log;
 
-  // Any thread adds, and the lane resets. A cost that is added concurrently is counted once.
+  // The cost of the writes admitted since the last sample. Any thread adds to it, and the lane
+  // resets it.
   private final LongAdder admitted = new LongAdder();
   // Whether a sample is scheduled; the thread that sets it schedules one.
   private final AtomicBoolean sampling = new AtomicBoolean();
-  // Written by the lane, read by all threads; `admitted` compensates for a stale value.
+  // The engine's size at the last sample. Written by the lane and read by all threads; {@code
+  // admitted} accounts for later writes.
   private volatile long sampledBytes;
   // The proposal in flight that raises the alarm; guarded by this.
   private @Nullable CompletableFuture<Void> raising;

@@ -24,13 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the requests that read large parts of the engine: hashes and backups. Each has its own view,
- * opened once the engine holds everything that was published before; all share the background lane
- * and take turns there.
+ * Runs hashes and backups, which read large parts of the engine. Each opens its own view, once the
+ * engine holds everything that was published before the request. The scans take turns on the
+ * background lane.
  */
 @ThreadSafe
 final class EngineScans {
-  /** The most open views: each keeps the engine from reusing space. */
+  /** The maximum number of open views. Each view keeps the engine from reusing space. */
   static final int OPEN_MAX = 16;
 
   private final FlushedEngine flushed;

@@ -56,14 +56,14 @@ public final class MaintenanceFacade implements MaintenanceService {
       RequestMetrics metrics) {}
 
   /**
-   * The longest history that is hashed before a compaction frees it: reading it takes tens of
-   * milliseconds.
+   * The maximum size of a history that is hashed before a compaction. Reading this much takes tens
+   * of milliseconds.
    */
   private static final long COMPACTION_HASH_BYTES_MAX = 16 << 20;
 
   /**
-   * The most alarms. Clients can raise alarms for any member id, and every member keeps them in
-   * memory.
+   * The maximum number of alarms. Clients can raise alarms for any member ID, and every member
+   * keeps them in memory.
    */
   static final int ALARMS_MAX = 1024;
 

@@ -25,7 +25,7 @@ final class SpaceReclaimer {
   private final Runnable whenDone;
   private final EventLog log;
 
-  // Guarded by this: the run that waits for the engine or the lane.
+  // The pending run, which is waiting for the engine or the lane. Guarded by this.
   private @Nullable CompletableFuture<Void> waiting;
 
   SpaceReclaimer(FlushedEngine flushed, Lane lane, Runnable whenDone, EventLog log) {

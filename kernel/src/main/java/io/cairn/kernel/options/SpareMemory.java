@@ -11,8 +11,9 @@ public interface SpareMemory {
   SpareMemory NONE = borrowedBytes -> 0;
 
   /**
-   * The most that may be borrowed at the moment, {@code borrowedBytes} included. Called on a lane
-   * about once a second while the member borrows memory or has a use for it; may block briefly.
+   * Returns the current limit on borrowed memory, including {@code borrowedBytes}. It is called on
+   * a lane about once a second while the member borrows memory or could use some, and may block
+   * briefly.
    */
   long limitBytes(long borrowedBytes);
 }

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 @ThreadSafe
 public final class ProposalTraces implements ProposalObserver {
   /**
-   * The most pending notes. A note stays pending if its command never arrives, or was applied
-   * before the note arrived.
+   * The maximum number of pending notes. A note stays pending if its command never arrives, or was
+   * applied before the note arrived.
    */
   private static final int EXPECTED_MAX = 1024;
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 public final class RangeReader {
-  /** Records fetched at a time; between two chunks a source may stop the read. */
+  /** The number of records fetched at a time. A source may stop the read between two chunks. */
   static final int CHUNK = 512;
 
   /** The bytes that a read may collect before it reports them to its source of records. */
@@ -162,8 +162,8 @@ public final class RangeReader {
     IndexCursor cursor = index.scan(range, revision);
     boolean filtered = request.isFiltered();
     boolean more = !filtered && count() > limit;
-    // Without filters the number of keys is known, so that the deleted keys at the end are not
-    // scanned.
+    // Without filters the number of keys is known, so the scan can stop before trailing deleted
+    // keys.
     long wanted = filtered ? limit : Math.min(limit, count());
     while (out.size < wanted && cursor.next()) {
       if (!filtered || passes(cursor)) {

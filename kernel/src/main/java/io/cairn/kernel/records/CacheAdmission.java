@@ -22,7 +22,7 @@ final class CacheAdmission {
   private static final long REPEAT_CREDIT_BYTES = 16L * SAMPLE_BYTES;
   private static final long CREDIT_BYTES_MAX = 8 * REPEAT_CREDIT_BYTES;
 
-  /** Enough samples for 8 GiB of records. */
+  /** The base-2 logarithm of the number of samples, which is enough for 8 GiB of records. */
   private static final int SAMPLES_BITS = 15;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -31,8 +31,8 @@ final class CacheAdmission {
   private final long windowSeconds;
   private final AtomicLong creditBytes = new AtomicLong();
 
-  // Guarded by this; created on first use. A word has a fingerprint, and the time of the read in
-  // seconds.
+  // The samples, created on first use and guarded by this. Each word holds a fingerprint and the
+  // time of the read in seconds.
   private long @Nullable [] samples;
 
   /** A record counts as a repeat if it is read again within {@code windowNanos}. */

@@ -117,7 +117,9 @@ final class CacheSegment implements AutoCloseable {
     return place(at);
   }
 
-  /** Appends a record of {@code source}, which may be this segment, as one that was not read. */
+  /**
+   * Appends a record of {@code source}, which may be this segment, and marks the copy as unread.
+   */
   int append(CacheSegment source, int from, long nowNanos) {
     int length = source.lengthAt(from);
     int at = reserve(sizeOf(length), nowNanos);

@@ -44,7 +44,7 @@ final class CacheShard implements AutoCloseable {
   private volatile long bytes;
 
   /**
-   * An empty shard, which takes no record until {@link #tidy} has set a limit.
+   * Creates an empty shard, which accepts no records until {@link #tidy} has set a limit.
    *
    * @param idleNanos the age at which a segment is swept
    */

@@ -14,10 +14,10 @@ import io.cairn.spi.environment.Scale;
 final class ChunkSize {
   private static final int REGION = 2 << 20;
 
-  /** More than an array's header takes in any mode of the JVM. */
+  /** An upper bound on the size of an array header in any JVM mode. */
   private static final int HEADER = 32;
 
-  /** The usual length. */
+  /** The default chunk length. */
   static final int USUAL = REGION - HEADER;
 
   private static final int LEAST = 64 << 10;
@@ -27,7 +27,7 @@ final class ChunkSize {
   /** The usual length, or less where several chunks would not fit into {@code budgetBytes}. */
   static int within(long budgetBytes) {
     int length = Math.clamp(budgetBytes / 4, Scale.bytes(LEAST), USUAL);
-    // An array of more than half a region takes a whole one.
+    // An array larger than half a heap region occupies a whole region.
     return length > REGION / 2 - HEADER ? USUAL : length;
   }
 

@@ -57,9 +57,9 @@ final class RecentChunk {
   }
 
   /**
-   * Releases the array, which then lives as long as views and slices refer to it. This object may
-   * be in the old generation, and the garbage collector would otherwise keep its array until the
-   * next marking.
+   * Drops the reference to the array, which then lives only as long as views and slices use it.
+   * This object may be in the old generation, where it would keep the array alive until the next
+   * marking.
    */
   void release() {
     data = RELEASED;

@@ -65,8 +65,6 @@ public final class RecentLog {
     this.published = new RecentView(chunks, revision, -1, 0);
   }
 
-  // ---- apply lane
-
   /** Appends a put and returns its stored record. Revisions and subs must be consecutive. */
   public Bytes appendPut(
       Bytes key, long createRevision, long main, int sub, long version, Bytes value, long lease) {
@@ -225,15 +223,11 @@ public final class RecentLog {
     return view;
   }
 
-  // ---- flush lane
-
   /** Records that everything before {@code position} is in the engine. */
   public void flushed(long position) {
     InvariantViolation.check(position >= flushedPosition, "the flushed position never decreases");
     flushedPosition = position;
   }
-
-  // ---- any thread
 
   /** The published records. */
   public RecentView published() {

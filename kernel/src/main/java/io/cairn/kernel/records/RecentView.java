@@ -20,9 +20,8 @@ public final class RecentView {
   private final RecentChunk[] chunks;
 
   /**
-   * The chunks' arrays. Each view makes its own list: a list that many views share would be
-   * promoted to the old generation, and keep dropped arrays in the heap until the garbage
-   * collector's next marking.
+   * The arrays of the chunks. Each view has its own list, because a shared list would be promoted
+   * to the old generation and keep dropped arrays alive until the next marking.
    */
   private final byte[][] arrays;
 
@@ -138,13 +137,14 @@ public final class RecentView {
     return runs;
   }
 
-  /** The number that the record (main, sub) has if the chunk holds it; may be beyond the end. */
+  /**
+   * Returns the position that the record (main, sub) would have in the chunk, which may be beyond
+   * the end.
+   */
   private long numberOf(int c, long main, int sub) {
     RecentChunk chunk = chunks[c];
     return main == chunk.firstMain ? (long) sub - chunk.firstSub : (long) firstOf(c, main) + sub;
   }
-
-  // ---- records by chunk and number, for cursors
 
   RecentChunk chunk(int c) {
     return chunks[c];

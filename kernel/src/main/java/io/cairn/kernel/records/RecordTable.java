@@ -15,13 +15,16 @@ import java.nio.ByteOrder;
  * collector copies and promotes.
  */
 final class RecordTable {
-  /** The start of the frame (4), the first record of a revision (4), the marks (1). */
+  /**
+   * The size of a row: the start of the frame (4 bytes), the first record of a revision (4), and
+   * the marks (1).
+   */
   static final int ROW_BYTES = 9;
 
   private static final int AT_FIRST = 4;
   private static final int AT_MARKS = 8;
 
-  // The marks: two flags, and the length of the frame before the key-value.
+  // The marks byte holds two flags, and the length of the frame before the key-value.
   private static final int TOMBSTONE = 0x40;
   private static final int CREATION = 0x80;
   private static final int HEADER_MASK = 0x3f;

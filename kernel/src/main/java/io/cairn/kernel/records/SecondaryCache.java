@@ -35,8 +35,8 @@ public final class SecondaryCache implements AutoCloseable {
   static final long IDLE_NANOS = 300_000_000_000L;
 
   /**
-   * The largest size of the cache, twice the largest store that etcd recommends. It keeps the
-   * resizing of a shard's table short.
+   * The maximum size of the cache: twice the largest store that etcd recommends. The limit keeps
+   * the resizing of a shard's table short.
    */
   private static final long BYTES_MAX = 16L << 30;
 
@@ -127,7 +127,7 @@ public final class SecondaryCache implements AutoCloseable {
     long bytes = bytes();
     boolean isInUse = isWanted || bytes > 0;
     isWanted = false;
-    // The supply may hold its segments in addition to those of full shards.
+    // The supply's spare segments count in addition to the segments of full shards.
     limitBytes =
         isInUse
             ? Math.clamp(

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class SegmentSupply implements AutoCloseable {
   /**
-   * The most segments that are kept ready. Shards fill at the same pace, so each of them may need a
-   * segment at about the same time.
+   * The maximum number of spare segments. Shards fill at the same pace, so all of them may need a
+   * segment at the same time.
    */
   private static final int READY_MAX = SecondaryCache.SHARDS;
 

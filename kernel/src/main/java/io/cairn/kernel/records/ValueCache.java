@@ -46,7 +46,7 @@ public final class ValueCache implements AutoCloseable {
   private static final long UNREAD_BYTES_MAX = 16 << 20;
   private static final int SLOTS_MIN = 512;
 
-  /** main (8), sub (4), length (4), whether it was read (1). */
+  /** The size of a record header: main (8 bytes), sub (4), length (4), and a read flag (1). */
   private static final int HEADER = 17;
 
   private static final int AT_SUB = 8;
@@ -67,9 +67,9 @@ public final class ValueCache implements AutoCloseable {
     final int number;
 
     /**
-     * The array of records; empty once the chunk has been dropped. The collector can then free the
-     * array at once, without first finding that this object, which may be in the old generation, is
-     * garbage. Readers load it once and see the old array or none.
+     * The array of records. It is replaced by an empty array when the chunk is dropped, so that the
+     * collector can free it even if this object is in the old generation. Readers load the field
+     * once.
      */
     byte[] data;
 
@@ -95,7 +95,7 @@ public final class ValueCache implements AutoCloseable {
   /** Replaced when it grows, under the lock; read by all. */
   private volatile CacheSlots slots;
 
-  /** The budget without the part that is yielded. */
+  /** The budget, minus the part that is yielded to other uses. */
   private long limitBytes;
 
   /** The bytes that were inserted for reads. */
@@ -116,8 +116,6 @@ public final class ValueCache implements AutoCloseable {
     this.slots = new CacheSlots(arena, SLOTS_MIN);
   }
 
-  // ---- readers
-
   /** The record of a revision; null if it is not here. */
   public @Nullable Bytes find(long main, int sub) {
     CacheSlots table = slots;
@@ -130,7 +128,7 @@ public final class ValueCache implements AutoCloseable {
         int at = CacheSlots.offset(entry);
         if (isAt(data, at, main, sub)) {
           if (data[at + AT_READ] == 0) {
-            // A plain store: if the lane that evicts misses it, one record loses its second chance.
+            // A plain store is enough: if the evicting lane misses it, one record is evicted early.
             data[at + AT_READ] = 1;
           }
           return Bytes.of(data, at + HEADER, (int) INT.get(data, at + AT_LENGTH));
@@ -151,8 +149,6 @@ public final class ValueCache implements AutoCloseable {
         && (long) LONG.get(data, at) == main
         && (int) INT.get(data, at + AT_SUB) == sub;
   }
-
-  // ---- under the lock
 
   /**
    * Copies a record that was read from the engine into the cache, unless it is cached already or
@@ -232,7 +228,7 @@ public final class ValueCache implements AutoCloseable {
     entries++;
     CacheSlots table = slots;
     if (table.isCrowded()) {
-      rebuildTable(); // This finds the new record in its chunk.
+      rebuildTable(); // The rebuild also adds the new record, which is already in its chunk.
       return;
     }
     long hash = CacheSlots.hash(main, sub);
@@ -267,8 +263,8 @@ public final class ValueCache implements AutoCloseable {
     RING.setRelease(ring, fresh.number & (ring.length - 1), fresh);
     chunks++;
     chunkBytesHeld += capacity;
-    // Keep at most half a chunk. Otherwise a cache whose records are all in use would never accept
-    // new ones.
+    // Carry over at most half a chunk of used records. Otherwise a cache whose records are all in
+    // use would never accept new ones.
     int room = Math.min(capacity - size, capacity / 2);
     for (Chunk chunk : dropped) {
       for (int at = 0; at < chunk.used; at += HEADER + lengthAt(chunk, at)) {

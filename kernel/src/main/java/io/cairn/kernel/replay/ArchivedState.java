@@ -45,7 +45,7 @@ public final class ArchivedState implements AutoCloseable {
     this.index = index;
   }
 
-  /** Reads the state in a first pass, which it takes from {@code passes}. */
+  /** Reads the state in a first pass over the archive, which {@code passes} supplies. */
   static ArchivedState read(Supplier<Replay> passes) throws IOException {
     Replay replay = passes.get();
     KeyIndex index = new KeyIndex();

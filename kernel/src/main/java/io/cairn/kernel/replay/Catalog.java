@@ -72,7 +72,8 @@ public final class Catalog {
         Range range = new Range(revision, segment.millis(), revision, segment.millis());
         long covered =
             segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
-        // A delta of changes can restore every revision from the first reachable point within it.
+        // A delta of changes can restore each of its revisions, from the first point in it that is
+        // reachable.
         while (!ranges.isEmpty()
             && ranges.getLast().lastRevision() + 1
                 >= Math.min(covered + 1, range.firstRevision())) {

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Proposes to a consensus engine. */
 @ThreadSafe
 public final class ConsensusProposer implements Proposer {
-  /** etcd's bound on entries that are committed and not applied. */
+  /** etcd's limit on the number of committed entries that are not yet applied. */
   private static final long APPLY_LAG_MAX = 5000;
 
   /**

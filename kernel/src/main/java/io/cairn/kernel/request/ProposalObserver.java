@@ -3,7 +3,7 @@ package io.cairn.kernel.request;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Is notified of commands before they are proposed. */
+/** An observer that is notified of commands before they are proposed. */
 @FunctionalInterface
 public interface ProposalObserver {
   /**

@@ -39,7 +39,7 @@ public final class TokenBarrier implements Authenticator {
 
   @Override
   public CompletionStage<Identity> identify(Caller caller, AccessView view) {
-    // A token with an index beyond the commit index is forged: the barrier does not wait for it.
+    // Do not wait for an index beyond the commit index, because such a token is forged.
     return authenticator.issuedAt(caller) <= statePublisher.state().appliedIndex()
         ? authenticator.identify(caller, view)
         : StoreFutures.then(

@@ -23,7 +23,7 @@ final class BackupUsers {
 
   private BackupUsers() {}
 
-  /** The rows; none if there are no users and roles and never were any. */
+  /** Returns the rows of users and roles; empty if the backup never had any. */
   static List<Mutation> rows(Backup backup) throws IOException {
     List<Mutation> rows = new ArrayList<>();
     add(backup, Backup.USERS, value -> AccessTable.put(UserRecord.decode(value)), rows);
@@ -46,7 +46,8 @@ final class BackupUsers {
     while (entries.next()) {
       try {
         Mutation mutation = row.apply(entries.value());
-        // Bytes that are not UTF-8 become U+FFFD. One user must not get the rights of another.
+        // Invalid UTF-8 is decoded as U+FFFD, so two names may collide. Reject that, or one user
+        // would get the rights of another.
         if (mutation instanceof Mutation.Put put && !keys.add(put.key())) {
           throw new IllegalArgumentException(
               "two names differ only in bytes that are not valid UTF-8; delete one of them in"

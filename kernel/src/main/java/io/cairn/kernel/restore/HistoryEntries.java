@@ -23,8 +23,8 @@ import java.io.IOException;
 @OnLane("caller")
 final class HistoryEntries {
   /**
-   * No store reaches this revision; a larger revision in a backup would leave too few numbers for
-   * new revisions.
+   * The highest accepted revision. No real store reaches it, and a higher one would leave too few
+   * numbers for new revisions.
    */
   static final long REVISION_MAX = 1L << 62;
 

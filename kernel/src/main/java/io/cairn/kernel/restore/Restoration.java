@@ -126,7 +126,7 @@ public final class Restoration {
     return digest.result();
   }
 
-  /** One pass. */
+  /** The state of one restore pass. */
   private final class Run {
     private final @Nullable StorageEngine engine;
     private final Progress progress;

@@ -20,7 +20,7 @@ public interface RestoreSource {
   /** The oldest readable revision, or -1 if there never was a compaction. */
   long compactRevision();
 
-  /** The revision up to which the history has no unreadable records, or -1. */
+  /** The revision up to which compacted records have been removed from the history, or -1. */
   long compacted();
 
   /** Passes the leases in the order of their rows. The grant index is ignored. */

@@ -37,9 +37,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("snapshot")
 final class OutgoingSnapshot implements SnapshotSource {
   /**
-   * The size of a part. Parts pass through the young generation of the heap, which large parts
-   * would fill: a member that sends parts of a megabyte collects its whole heap several times a
-   * second.
+   * The size of a part. Large parts would fill the young generation: with parts of a megabyte, the
+   * sender collects its whole heap several times a second.
    */
   static final int PART_BYTES = 256 << 10;
 
@@ -73,13 +72,13 @@ final class OutgoingSnapshot implements SnapshotSource {
 
   private final ConvergenceMonitor convergenceMonitor = new ConvergenceMonitor();
 
-  /** The key of the last record sent while chasing; empty before the first. */
+  /** The key of the last record sent in the first stage; empty before the first record. */
   private Bytes last = Bytes.EMPTY;
 
-  // Covers all records sent, or all records of the cut in the survivors stage.
+  // The checksum of all records sent so far, or in the survivors stage of all records in the cut.
   private ContentCheck check = new ContentCheck();
 
-  // The cut.
+  // The view of the engine that fixes the snapshot's state, called the cut.
   private @Nullable StorageView cut;
   private @Nullable StoredNumbers numbers;
   private @Nullable AppliedPoint point;

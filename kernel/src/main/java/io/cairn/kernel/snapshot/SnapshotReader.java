@@ -136,7 +136,8 @@ public final class SnapshotReader {
     if (check.count() != end.count() || check.hash() != end.hash()) {
       throw new IllegalArgumentException(
           ("the snapshot has %d records with hash %x, but the member that wrote it had %d with"
-              + " hash %x").formatted(check.count(), check.hash(), end.count(), end.hash()));
+                  + " hash %x")
+              .formatted(check.count(), check.hash(), end.count(), end.hash()));
     }
     return end.numbers();
   }

@@ -38,7 +38,8 @@ public final class CachePreload implements BiConsumer<Bytes, Bytes> {
     RevisionKey revision = RevisionKey.parse(key);
     cache.insert(revision.main(), revision.sub(), record);
     if (cache.isFull()) {
-      isLoading = false; // The engine has compressed its records.
+      // Stop preloading: the records do not fit, because the engine stores them compressed.
+      isLoading = false;
     }
   }
 }

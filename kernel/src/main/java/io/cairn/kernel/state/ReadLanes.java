@@ -16,7 +16,7 @@ public final class ReadLanes {
   private final List<Lane> lanes;
   private final AtomicInteger turn = new AtomicInteger();
 
-  /** Two lanes: one long read does not hold up all others. */
+  /** Creates two lanes, so that one long read does not block all others. */
   public ReadLanes(Scheduler scheduler) {
     this.lanes = List.of(scheduler.lane("read-0"), scheduler.lane("read-1"));
   }
@@ -26,7 +26,7 @@ public final class ReadLanes {
     return lanes.get((turn.getAndIncrement() & Integer.MAX_VALUE) % lanes.size());
   }
 
-  /** All of them, in a fixed order. */
+  /** Returns all lanes, in a fixed order. */
   public List<Lane> all() {
     return lanes;
   }

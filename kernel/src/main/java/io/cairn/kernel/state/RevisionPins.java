@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 @ThreadSafe
 public final class RevisionPins {
-  /** How long a response keeps its revision after a compaction has overtaken it. */
+  /** How long a response may keep its revision pinned after a compaction has passed it. */
   public static final long HELD_MILLIS_MAX = 120_000;
 
   private static final long HELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(HELD_MILLIS_MAX);

@@ -27,7 +27,7 @@ public final class StatePublisher {
     void published(State before, State after);
   }
 
-  /** The number of waiters at which the waiters of callers that have given up are first removed. */
+  /** The number of waiters at which abandoned waiters are pruned for the first time. */
   private static final int WAITERS_KEPT = 1024;
 
   private record Waiter(
@@ -72,8 +72,8 @@ public final class StatePublisher {
   }
 
   /**
-   * The first part of {@link #publish}, for a caller that holds a lock under which the waiting
-   * actions must not run.
+   * Performs the first part of {@link #publish}, without running the waiting actions. It is for
+   * callers that hold a lock.
    */
   public void show(State next) {
     State before = state;

@@ -5,8 +5,8 @@ import io.cairn.kernel.index.IndexView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published state whose key index is pinned for reading. Close it soon: it keeps all index pages
- * that the writer replaces meanwhile.
+ * A published state whose key index is pinned for reading. Close it promptly, because it keeps
+ * alive all index pages that the writer replaces meanwhile.
  *
  * @param state the state
  * @param keys its keys; may be read at every revision from the state's compact revision on

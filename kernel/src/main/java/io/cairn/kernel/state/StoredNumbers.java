@@ -27,7 +27,10 @@ public record StoredNumbers(
           Tables.COMPACTION_FLOOR,
           Tables.COMPACTED);
 
-  /** The numbers of {@code view}; those of an empty store if it holds none. */
+  /**
+   * Reads the stored numbers from {@code view}. If there are none, it returns those of an empty
+   * store.
+   */
   public static StoredNumbers of(StorageView view) {
     long[] found = {0, 0, 1, -1, -1};
     view.get(

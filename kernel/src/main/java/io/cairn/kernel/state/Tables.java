@@ -24,7 +24,7 @@ public final class Tables {
   /** Raised alarms. */
   public static final Table ALARMS = new Table("alarms", KeyOrder.ANY);
 
-  /** Numbers about the whole store, under the keys below; each value is 8 bytes, big endian. */
+  /** Store-wide numbers, under the keys below. Each value is 8 bytes, big endian. */
   public static final Table META = new Table("meta", KeyOrder.ANY);
 
   /** Every table, in the fixed order in which engines are opened. */
@@ -43,8 +43,8 @@ public final class Tables {
   public static final Bytes COMPACTION_FLOOR = Bytes.utf8("compaction-floor");
 
   /**
-   * The compact revision up to which this member has deleted records; local, so applying never
-   * reads it.
+   * The compact revision up to which this member has deleted records. It differs between members,
+   * so applying never reads it.
    */
   public static final Bytes COMPACTED = Bytes.utf8("compacted");
 

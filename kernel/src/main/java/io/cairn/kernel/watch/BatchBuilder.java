@@ -24,7 +24,10 @@ final class BatchBuilder {
   static final int REVISIONS_MAX = 1000;
   static final int BYTES_MAX = 1 << 20;
 
-  /** The largest revision that a watcher gets whole if it does not allow fragments. */
+  /**
+   * The size limit of a revision that is sent in one response to a watcher that does not allow
+   * fragments.
+   */
   static final int WHOLE_BYTES_MAX = 16 << 20;
 
   /** The result of adding a revision. */
@@ -181,7 +184,9 @@ final class BatchBuilder {
     return event;
   }
 
-  /** The largest response that may be made of whole revisions without visiting their events. */
+  /**
+   * The size limit of a response that is built from whole revisions without visiting their events.
+   */
   long bytesMax(Watcher target) {
     return target.fragment
         ? Math.min(bytesMax, fragmentBytes - EventBytes.RESPONSE_SIZE_MAX)

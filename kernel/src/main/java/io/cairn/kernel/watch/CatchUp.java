@@ -161,7 +161,8 @@ final class CatchUp {
     try {
       hold(watcher, batchFor(wanted));
     } catch (StorageException.Damaged damage) {
-      // Only this stream needs the record. Its client resumes, perhaps with another member.
+      // End only this stream, which needs the damaged record. Its client resumes, perhaps on
+      // another member.
       watcher.stream.end(report(damage));
     }
     synchronized (lock) {

@@ -25,7 +25,7 @@ final class HistoryReader {
   /** Reading a single revision costs an engine as much as 5 to 25 consecutive records. */
   private static final int RECORDS_PER_CHOICE = 16;
 
-  /** The most keys and changes of the index that are visited for one response. */
+  /** The maximum number of keys and changes of the index that are visited for one response. */
   private static final int INDEX_STEPS_MAX = 4096;
 
   private final StatePublisher statePublisher;
@@ -119,8 +119,8 @@ final class HistoryReader {
       long last = Math.min(to, view.firstRevision() - 1);
       try (StoredEvents events =
           stored(watcher, from, fromSub, last, Scale.count(INDEX_STEPS_MAX))) {
-        // A compact revision is published before records are deleted. So if it is still below the
-        // view's revisions, the view is complete.
+        // A compact revision is published before its records are deleted. If it is still below the
+        // view's revisions, the view is therefore complete.
         long compactRevision = compactRevision();
         if (from < compactRevision) {
           return WatchBatch.compacted(compactRevision);
@@ -229,7 +229,7 @@ final class HistoryReader {
   }
 
   /**
-   * A range of the log without filtering, shared by all watchers of the whole key space.
+   * Returns an unfiltered range of the recent log, which all watchers of the whole key space share.
    *
    * @return null if it is not completely in memory, or if it may have to be split into fragments
    */

@@ -20,7 +20,7 @@ final class RangeTree {
     private final WatcherGroup watchers = new WatcherGroup();
     private @Nullable Node left;
     private @Nullable Node right;
-    // The greatest end of this node and those below; null if a range is unbounded.
+    // The greatest range end in this subtree; null if one of its ranges is unbounded.
     private @Nullable Bytes reach;
 
     private Node(KeyRange range) {

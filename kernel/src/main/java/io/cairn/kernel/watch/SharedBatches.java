@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("watch-catch-up")
 final class SharedBatches {
-  /** The most batches that are kept: few enough for a linear search. */
+  /** The maximum number of cached batches, small enough for a linear search. */
   private static final int BATCHES_MAX = 64;
 
   private record Entry(Watcher.Selection selection, long from, WatchBatch batch) {

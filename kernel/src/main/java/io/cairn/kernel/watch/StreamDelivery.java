@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 final class StreamDelivery {
-  /** The most revisions that are searched on the stream's own thread to catch up. */
+  /** The maximum number of revisions that the stream's own thread searches to catch up. */
   static final int REVISIONS_HERE_MAX = 1024;
 
-  /** The most watchers without events that are visited before the thread is released. */
+  /** The maximum number of idle watchers that are visited before the thread is released. */
   private static final int IDLE_WATCHERS_MAX = 256;
 
   private final WatchHub hub;
@@ -146,8 +146,6 @@ final class StreamDelivery {
     }
   }
 
-  // Messages.
-
   /**
    * See {@link io.cairn.spi.store.WatchStream#next}.
    *
@@ -231,7 +229,8 @@ final class StreamDelivery {
    * @param published the newest revision whose events may be sent
    */
   private @Nullable WatchMessage advance(Watcher watcher, boolean first, long published) {
-    // Read this before the watcher's noted revisions, so that any revision noted later is above it.
+    // Read this value before the watcher's noted revisions, so that any revision noted later is
+    // higher.
     long notedUpTo = hub.revision();
     long limit = sweep == null ? published : Math.min(published, sweep.revision());
     StreamInbox.PendingEvents stock = watcher.compacted ? null : inbox.take(watcher, limit);
@@ -294,8 +293,8 @@ final class StreamDelivery {
       ResponseHeader header = memberStatus.header(watchBatch.revision());
       return new WatchMessage.Events(header, watcher.id, watchBatch.runs(), watchBatch.fragment());
     }
-    // A notification of this revision must not follow events of a newer revision. Such events may
-    // have been sent while their batch is still being noted.
+    // A notification for this revision must not follow events of a newer revision. Such events may
+    // already have been sent while the hub is still processing their batch.
     boolean isCurrent = upToDate && watcher.next <= notedUpTo + 1;
     if (watcher.progressDue && isCurrent && watcher.startRevision <= notedUpTo) {
       watcher.progressDue = false;

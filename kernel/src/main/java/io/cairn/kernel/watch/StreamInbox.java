@@ -25,7 +25,7 @@ final class StreamInbox {
    * @param to the revision up to which the watcher is catching up
    * @param noted the revisions with events for the watcher from {@code to} on
    */
-  @SuppressWarnings("ArrayRecordComponent") // Made for one reader; never compared.
+  @SuppressWarnings("ArrayRecordComponent") // A value belongs to one reader and is never compared.
   record PendingEvents(@Nullable WatchBatch fetched, long to, long[] noted) {}
 
   /**
@@ -44,7 +44,7 @@ final class StreamInbox {
   private final Object lock = new Object();
   // Guarded by the lock, like the fields below. Contains no watcher twice.
   private final ArrayDeque<Watcher> ready = new ArrayDeque<>();
-  // The stream has been woken, and its queue has not been empty since.
+  // Whether the stream has been woken and its queue has not been empty since.
   private boolean woken;
   // Changed under the lock; the stream's thread reads them without it, before each message. If it
   // misses a change, the thread that made the change sees that the queue was empty, and wakes the
@@ -66,7 +66,7 @@ final class StreamInbox {
     this.wake = wake;
   }
 
-  // The stream's thread.
+  // The following methods run on the stream's thread.
 
   /**
    * The next watcher in the queue, or null. If there is none, the next item that is added wakes the
@@ -117,7 +117,10 @@ final class StreamInbox {
     }
   }
 
-  /** Whether the stream can only wait for a signal. If so, the next signal wakes it. */
+  /**
+   * Parks the stream unless a signal is pending, and returns whether it is parked. The next signal
+   * wakes a parked stream.
+   */
   boolean parkUntilSignalled() {
     synchronized (lock) {
       if (!isSignalled()) {
@@ -300,8 +303,8 @@ final class StreamInbox {
   }
 
   /**
-   * Notes that any of the revisions {@code from} to {@code to} may have events for {@code watcher}.
-   * Called on the apply lane, under the hub's lock.
+   * Records that any of the revisions {@code from} to {@code to} may have events for {@code
+   * watcher}. Called on the apply lane, under the hub's lock.
    *
    * @return whether the stream has to be woken, which the caller does when it holds no lock
    */

@@ -43,9 +43,9 @@ final class WatchHub {
   private final Set<ClientStream> streams = new LinkedHashSet<>();
   private boolean closed;
 
-  // The last revision that has been noted. The apply lane writes this field after noting the
-  // revision. So if a thread reads it and then finds no revision noted with a watcher, the watcher
-  // has no events up to that revision.
+  // The last revision that has been queued for the watchers. The apply lane writes this field
+  // afterwards. If a thread reads it and then finds a watcher's queue empty, the watcher has no
+  // events up to that revision.
   private volatile long revision;
 
   // Owned by the apply lane: the state of access control that streams know of.
@@ -123,8 +123,8 @@ final class WatchHub {
   long add(Watcher watcher) {
     synchronized (lock) {
       registry.add(watcher);
-      // A batch that is published but not yet noted waits for the lock, and has no revision above
-      // `now`. A batch that is published later is noted later.
+      // A batch that is published but not yet queued is waiting for the lock, and has no revision
+      // above `now`. Later batches are queued later.
       long now = statePublisher.state().revision();
       watcher.stream.inbox().begin(watcher, now);
       return now;

@@ -29,7 +29,7 @@ final class WatchRights {
   private final Callers callers;
   private final Caller caller;
 
-  /** The state of access control in which every watcher was permitted. */
+  /** The last state of access control in which all watchers were found to be permitted. */
   private @Nullable AccessView settled;
 
   /**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
  */
 final class Watcher {
-  /** How many revisions may be noted; etcd queues as many responses. */
+  /** The maximum number of queued revisions. etcd queues the same number of responses. */
   static final int NOTED_MAX = 128;
 
   /** The memory of a watcher and its entries in the registries, without its keys. */
@@ -52,7 +52,7 @@ final class Watcher {
   /** Guarded by the hub's lock: the watcher's position in its group. */
   int groupSlot;
 
-  // Guarded by the stream's lock.
+  // The following fields are guarded by the stream's lock.
 
   /** The first revision from which the apply lane queues events for this watcher. */
   long liveFrom;
@@ -78,7 +78,7 @@ final class Watcher {
   private long forgottenFrom;
   private long newestNoted;
 
-  // Owned by the stream's thread.
+  // The following fields are owned by the stream's thread.
 
   /** The first revision that has not been sent completely. Set first by {@link #begin}. */
   long next;
@@ -140,11 +140,11 @@ final class Watcher {
         && (watchesEverything || range.contains(event.key()));
   }
 
-  // Under the stream's lock.
+  // The following methods are called under the stream's lock.
 
   /**
-   * Notes that {@code revision} has an event for the watcher; called once for each such change.
-   * Between two calls the stream may have sent the whole revision, because it is published already.
+   * Records that {@code revision} has an event for the watcher. It is called once per change. The
+   * revision is already published, so the stream may send all of it between two calls.
    *
    * @return whether the watcher has something new to send
    */

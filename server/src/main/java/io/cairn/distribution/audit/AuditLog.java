@@ -34,8 +34,8 @@ public final class AuditLog implements MetricSource, AutoCloseable {
   private static final long QUEUE_BYTES_MAX = 8 << 20;
 
   /**
-   * The sustained rate of {@link Priority#REFUSED} records, about 200 a second. Without a limit, a
-   * client without a login could rotate all other records off the disk within minutes.
+   * The sustained rate limit for {@link Priority#REFUSED} records, about 200 a second. Without it,
+   * an anonymous client could push all other records out of the rotated files within minutes.
    */
   private static final long REFUSED_BYTES_PER_MILLI = 64;
 

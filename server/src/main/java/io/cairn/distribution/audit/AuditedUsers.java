@@ -32,7 +32,7 @@ record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService 
     };
   }
 
-  /** Only a refusal is recorded. A request that passes is recorded when it has been read. */
+  /** Record only a refusal here. An accepted request is recorded once it has been read. */
   @Override
   public CompletionStage<?> authorizeLargeRequest(Caller caller) {
     return auth.authorizeLargeRequest(caller)

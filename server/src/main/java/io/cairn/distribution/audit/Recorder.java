@@ -151,7 +151,7 @@ final class Recorder {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    // Only the messages of refusals are known not to quote the request.
+    // Record only the messages of refusals, because other messages might quote the request.
     return cause instanceof StoreException refusal ? errorText.apply(refusal) : "internal error";
   }
 

@@ -62,7 +62,8 @@ final class AuditLogOptions {
 
   private List<Bytes> prefixes(String option) {
     return values.words(option).stream()
-        .filter(prefix -> !prefix.isEmpty()) // A trailing comma does not select every key.
+        // Ignore empty elements, so that a trailing comma does not select every key.
+        .filter(prefix -> !prefix.isEmpty())
         .map(prefix -> prefix.equals(EVERY_KEY) ? Bytes.EMPTY : Bytes.utf8(prefix))
         .toList();
   }

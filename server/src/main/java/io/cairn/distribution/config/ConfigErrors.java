@@ -28,7 +28,10 @@ final class ConfigErrors {
     messages.add(String.valueOf(mistake.getMessage()));
   }
 
-  /** Throws if there are errors, with all of them in one message and the exit code of the worst. */
+  /**
+   * Throws one exception with all errors, if there are any. Its exit code is that of the most
+   * severe error.
+   */
   void throwIfAny() {
     if (!messages.isEmpty()) {
       String message = String.join("; ", messages);

@@ -187,8 +187,8 @@ final class ConfigFile {
   }
 
   /**
-   * The option that a key of a security section stands for, although etcd ignores it. Guides write
-   * the names of flags there, and the retired {@code ca-file}.
+   * Returns the option that a key in a security section was meant to set, although etcd ignores the
+   * key. Some guides use flag names there, or the retired {@code ca-file}.
    */
   private @Nullable Option intendedBy(String key, Map<String, String> names) {
     String flag = RETIRED.contains(key) ? key.replace("ca-file", "trusted-ca-file") : key;

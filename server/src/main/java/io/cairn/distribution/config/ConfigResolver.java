@@ -26,10 +26,13 @@ import java.util.TreeMap;
 final class ConfigResolver {
   private static final int ELECTION_MILLIS_MAX = 50_000;
 
-  /** Java's arrays have at most 2 GiB, and a request may share a message with others. */
+  /**
+   * The upper limit of the request size. A Java array holds at most 2 GiB, and several requests may
+   * share one message.
+   */
   private static final int REQUEST_BYTES_MAX = 1 << 30;
 
-  /** The launcher's minimum heap is half of this. */
+  /** The minimum memory budget. The launcher's minimum heap is half of it. */
   private static final long MEMORY_BYTES_MIN = 256L << 20;
 
   /** The rate at which every request is sampled. */
@@ -46,7 +49,10 @@ final class ConfigResolver {
 
   private static final long PROGRESS_INTERVAL_NANOS = 600_000_000_000L;
 
-  /** The kernel counts whole milliseconds, in an {@code int}: some 24 days at most. */
+  /**
+   * The longest interval, about 24 days, because the kernel stores it as milliseconds in an {@code
+   * int}.
+   */
   private static final long PROGRESS_INTERVAL_NANOS_MAX = Integer.MAX_VALUE * NANOS_PER_MILLI;
 
   private final Configuration values;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the table of the default distribution.
  */
 final class OptionTable {
-  /** Flags of very old releases that etcd still accepts silently. */
+  /** Flags of very old etcd releases, which etcd still accepts without a warning. */
   static final Set<String> SILENTLY_IGNORED =
       Set.of(
           "cluster-active-size",

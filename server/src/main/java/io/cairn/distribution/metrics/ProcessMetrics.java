@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class ProcessMetrics implements MetricSource {
   private static final Path PROCESS = Path.of("/proc/self");
 
-  /** USER_HZ, which is the same on every Linux that Java runs on. */
+  /** The value of USER_HZ, which is the same on every Linux platform that Java supports. */
   private static final double TICKS_PER_SECOND = 100;
 
   private static final String RESIDENT = "VmRSS:";

@@ -68,8 +68,8 @@ public final class ServerMetrics implements AutoCloseable {
     try {
       return GlobalOpenTelemetry.isSet();
     } catch (NoSuchMethodError e) {
-      // The embedding application has an older API. There, get() would install a no-op instance,
-      // and the application could no longer register its own.
+      // The embedding application has an older OpenTelemetry API. Do not call get(): it would
+      // install a no-op instance, and the application could no longer register its own.
       return false;
     }
   }

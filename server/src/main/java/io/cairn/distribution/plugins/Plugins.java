@@ -44,7 +44,8 @@ public final class Plugins {
       if (first.kind() == second.kind() && SINGLE.contains(first.kind())) {
         throw new PluginException(
             ("%s and %s both have the kind %s, but a server runs only one plugin of that kind;"
-                + " remove one of them").formatted(second, first, first.kind()));
+                    + " remove one of them")
+                .formatted(second, first, first.kind()));
       }
     }
   }
@@ -110,7 +111,10 @@ public final class Plugins {
         .toList();
   }
 
-  /** The only candidate or the preferred one. Drop-ins count only if nothing is built in. */
+  /**
+   * Returns the default plugin: the only candidate, or the preferred one. Drop-ins are considered
+   * only if no plugin is built in.
+   */
   public Optional<Installed> standard(Choice choice) {
     List<Installed> builtIn = candidates(choice).stream().filter(each -> !each.isDropIn()).toList();
     List<Installed> eligible = builtIn.isEmpty() ? candidates(choice) : builtIn;

@@ -13,7 +13,7 @@ import io.cairn.spi.environment.EventLog;
  */
 public record IndexLimit(long systemBytes, long budgetBytes) {
   /**
-   * The index can briefly take three times its size: a large deletion copies the pages that it
+   * The factor by which the index can briefly grow. A large deletion copies the pages that it
    * changes and adds history, and a snapshot is loaded while the old index is still in use.
    */
   private static final int PEAK_FACTOR = 3;
@@ -24,8 +24,7 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
   private static final long BYTES_MAX = (64L << 30) / PEAK_FACTOR;
 
   /**
-   * The index may use at least the system's memory divided by this, even if the budget claims all
-   * memory.
+   * The index limit is at least 1/SHARE_MIN of system memory, even if the budget claims all memory.
    */
   private static final int SHARE_MIN = 16;
 

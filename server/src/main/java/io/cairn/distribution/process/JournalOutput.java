@@ -27,7 +27,7 @@ public final class JournalOutput extends OutputStream {
 
   private static final int INFORMATION = 6;
 
-  /** The level precedes any user-supplied text. */
+  /** The number of bytes searched for the level marker, which precedes any user-supplied text. */
   private static final int HEAD_BYTES = 80;
 
   private final String socket;

@@ -10,11 +10,11 @@ public final class JsseSettings {
 
   /** Must be called before the first use of TLS. Properties that the operator has set are kept. */
   public static void apply() {
-    // The JDK refuses a server name with an underscore. A member has one certificate, and so has no
-    // use for the name.
+    // Disable SNI, because the JDK refuses a server name with an underscore. A member has only one
+    // certificate and does not need the name.
     setUnlessSet("jdk.tls.server.disableExtensions", "server_name");
-    // The JDK refuses more than 8 certificates from a client and 10 from a server. Its limit of
-    // 32 KiB for a handshake message still bounds their memory.
+    // By default the JDK refuses chains of more than 8 client or 10 server certificates. The limit
+    // of 32 KiB per handshake message still bounds memory use.
     setUnlessSet("jdk.tls.maxCertificateChainLength", "100");
   }
 

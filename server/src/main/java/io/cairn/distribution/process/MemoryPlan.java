@@ -34,8 +34,8 @@ public record MemoryPlan(
   private static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
   /**
-   * Enough for several seconds of writes at the highest rate. A watcher that lags further reads
-   * from the engine.
+   * The maximum size of the recent log, enough for several seconds of writes at the highest rate. A
+   * watcher that lags further reads from the engine.
    */
   private static final long RECENT_BYTES_MAX = 256L << 20;
 

@@ -24,7 +24,10 @@ public final class StopSignal {
   private static final int SIGINT = 2;
   private static final int SIGTERM = 15;
 
-  /** These would terminate the process. etcd ignores them, and log rotation tools send USR1. */
+  /**
+   * Signals that would terminate the process by default. etcd ignores them, and log rotation tools
+   * send USR1.
+   */
   private static final List<String> IGNORED =
       List.of("USR1", "ALRM", "VTALRM", "PROF", "IO", "PWR");
 
@@ -58,7 +61,7 @@ public final class StopSignal {
   public void raise() {
     int signal = received.join();
     restoreDefault(signal);
-    // The JDK raises only the signals that it handles.
+    // Call libc, because the JDK can raise only the signals that it handles.
     callLibc("raise", FunctionDescriptor.of(JAVA_INT, JAVA_INT), signal);
   }
 

@@ -49,8 +49,8 @@ public final class Checks {
     for (SearchCheck.Component component : components) {
       if (component.verdict() == SearchCheck.Verdict.VIOLATION) {
         String what = "no linearization exists for the operations on " + component.keys();
-        // The ordered check uses more information: the search must find an order for every history
-        // that it accepts.
+        // The ordered check has more information, so the search must find an order for every
+        // history that the ordered check accepts.
         violations.add(
             new Violation(
                 "B", log.isEmpty() || orderedFound ? what : what + "; the checkers disagree"));

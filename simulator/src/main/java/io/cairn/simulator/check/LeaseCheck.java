@@ -76,8 +76,8 @@ public final class LeaseCheck {
       if (!about) {
         continue;
       }
-      // A response that arrived after the lease had expired was sent before the expiry, but no
-      // client can have relied on that response.
+      // Ignore a response that arrived after the lease had expired: it was sent earlier, but no
+      // client can have relied on it.
       long until =
           promise.calledNanos() + (long) (promise.ttlSeconds() * NANOS_PER_SECOND / clockRateMax);
       if (promise.returnedNanos() < expiry.appliedNanos() && expiry.appliedNanos() < until) {

@@ -29,7 +29,7 @@ final class OrderSearch {
   private final Node head;
   private final SearchPruning searchPruning;
 
-  // Only used for membership tests, never iterated.
+  // The visited states. This set is never iterated, so its order does not matter.
   private final Set<Memo> seen = new HashSet<>();
 
   private final List<Frame> stack = new ArrayList<>();
@@ -37,7 +37,7 @@ final class OrderSearch {
   /** The sum of the hashes of the operations that have taken effect. */
   private long done;
 
-  /** The number of certain operations that have not taken effect yet. */
+  /** The number of operations with a known outcome that have not taken effect yet. */
   private int missing;
 
   /** The number of operations with an unknown outcome that are assumed to have taken effect. */
@@ -188,8 +188,8 @@ final class OrderSearch {
   }
 
   /**
-   * Sorts the operations with an unknown outcome so that those which enable an answered operation
-   * come first.
+   * Sorts the operations with an unknown outcome so that those which a completed operation depends
+   * on come first.
    */
   private void orderUnknownByUse(Frame frame) {
     List<Node> certain = frame.candidates.subList(0, frame.certain);
@@ -252,7 +252,7 @@ final class OrderSearch {
     @Nullable Node previous;
     @Nullable Node next;
 
-    /** The return of an operation, which only marks its time. */
+    /** Creates the node for an operation's return, which only marks its time. */
     Node(Judged one) {
       this.operation = one.operation();
       this.isCall = false;
@@ -264,7 +264,7 @@ final class OrderSearch {
       this.changes = false;
     }
 
-    /** The call of an operation. */
+    /** Creates the node for an operation's call. */
     Node(Judged one, @Nullable Node returns, SearchPruning searchPruning) {
       this.operation = one.operation();
       long pinned = searchPruning.pinned(operation);

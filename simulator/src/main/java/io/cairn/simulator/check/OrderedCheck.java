@@ -53,7 +53,7 @@ public final class OrderedCheck {
   private final StoreModel model;
   private final List<Violation> violations = new ArrayList<>();
 
-  // The model's response and the log entry of each operation. Neither map is iterated.
+  // The model's response and the log index of each operation. Neither map is iterated.
   private final Map<Long, Object> answers = new HashMap<>();
   private final Map<Long, Long> indexes = new HashMap<>();
 

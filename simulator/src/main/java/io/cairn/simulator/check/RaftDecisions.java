@@ -79,7 +79,7 @@ public final class RaftDecisions {
   private final Consumer<Violation> found;
   private final Map<Long, CoreProcess> processes = new TreeMap<>();
 
-  // This map is never iterated.
+  // This map is never iterated, so its order does not matter.
   private final Map<Campaign, Position> candidates = new HashMap<>();
   private final Map<Campaign, Set<Long>> voters = new HashMap<>();
 
@@ -205,7 +205,8 @@ public final class RaftDecisions {
       violated(
           "D4",
           ("member %d serves a read or changes the membership before it has committed entry %d,"
-              + " the first of its term %d").formatted(self, process.firstOfTerm, role.term()));
+                  + " the first of its term %d")
+              .formatted(self, process.firstOfTerm, role.term()));
     }
   }
 
@@ -239,7 +240,8 @@ public final class RaftDecisions {
       violated(
           "D5",
           ("member %d serves a read in term %d, but no quorum has sent a message since the read"
-              + " started").formatted(member, term));
+                  + " started")
+              .formatted(member, term));
     }
   }
 

@@ -70,7 +70,7 @@ final class SearchPruning {
   /** The revisions of acknowledged changes. */
   private final BitSet taken = new BitSet();
 
-  // All maps are only used for look-ups, never iterated.
+  // The following maps are used only for lookups, so their order does not matter.
   private final Map<Written, Long> versions = new HashMap<>();
   private final Map<Valued, Long> firstSeenMods = new HashMap<>();
   private final Map<Written, Long> lastSeen = new HashMap<>();
@@ -152,7 +152,7 @@ final class SearchPruning {
     return entry == null ? 0 : entry.getValue();
   }
 
-  /** The revision at which an unanswered operation took effect, or 0 if it is unknown. */
+  /** The revision at which an operation without a response took effect, or 0 if it is unknown. */
   long pinned(Operation operation) {
     return pinned.getOrDefault(operation.number(), 0L);
   }

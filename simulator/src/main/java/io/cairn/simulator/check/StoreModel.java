@@ -66,14 +66,14 @@ public final class StoreModel {
 
   /** The events of each key, by revision. */
   private final Map<Bytes, NavigableMap<Long, List<Watching.Event>>> eventsByKey =
-      new HashMap<>(); // never iterated
+      new HashMap<>(); // This map is never iterated, so its order does not matter.
 
   private final NavigableMap<Long, Long> leases = new TreeMap<>();
 
   /**
-   * The production implementation of access control. Members must match it, whether they have
-   * recovered their state or received a snapshot. {@link OrderedCheck} compares its decisions with
-   * those of {@link #rights}.
+   * The production implementation of access control. Each member's state must match it, also after
+   * recovery or a snapshot. {@link OrderedCheck} compares its decisions with those of {@link
+   * #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
 
@@ -84,7 +84,8 @@ public final class StoreModel {
   private final Set<Long> noSpace = new TreeSet<>();
 
   /** The entry that most recently granted each lease ID. */
-  private final Map<Long, Long> grants = new HashMap<>(); // never iterated
+  // This map is never iterated, so its order does not matter.
+  private final Map<Long, Long> grants = new HashMap<>();
 
   private long revision = 1;
   private long compactRevision = -1;

@@ -26,7 +26,8 @@ final class StreamCheck {
   private static final long ENDED = -1;
 
   /** The highest revision that was sent for each watcher. */
-  private final Map<Long, Long> sent = new HashMap<>(); // never iterated
+  // This map is never iterated, so its order does not matter.
+  private final Map<Long, Long> sent = new HashMap<>();
 
   private StreamCheck(Conversation conversation) {
     this.conversation = conversation;

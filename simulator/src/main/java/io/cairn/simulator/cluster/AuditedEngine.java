@@ -65,7 +65,8 @@ final class AuditedEngine implements ForwardingEngine {
   @Override
   public void commit(List<Mutation> batch) {
     boolean wasReceiving = receiving;
-    Map<Bytes, Long> numbers = new HashMap<>(); // This map is never iterated.
+    // This map is never iterated, so its order does not matter.
+    Map<Bytes, Long> numbers = new HashMap<>();
     @Nullable Table small = null;
     for (Mutation mutation : batch) {
       Table table = mutation.table();

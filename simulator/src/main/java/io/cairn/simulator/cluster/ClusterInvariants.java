@@ -43,10 +43,14 @@ public final class ClusterInvariants {
   private final List<LogEntry> decoded = new ArrayList<>();
 
   private final Map<Long, Long> leaders = new TreeMap<>();
-  private final Map<Long, Shown> shown = new HashMap<>(); // never iterated
-  private final Map<Long, String> smallTables = new HashMap<>(); // never iterated
-  private final Map<Long, List<Lease>> leases = new HashMap<>(); // never iterated
-  private final Map<Bytes, Long> operations = new HashMap<>(); // never iterated
+  // This map is never iterated, so its order does not matter.
+  private final Map<Long, Shown> shown = new HashMap<>();
+  // This map is never iterated, so its order does not matter.
+  private final Map<Long, String> smallTables = new HashMap<>();
+  // This map is never iterated, so its order does not matter.
+  private final Map<Long, List<Lease>> leases = new HashMap<>();
+  // This map is never iterated, so its order does not matter.
+  private final Map<Bytes, Long> operations = new HashMap<>();
   private long newestTerm;
   private long highestCompactRevision;
   private long configurationIndex;
@@ -77,7 +81,9 @@ public final class ClusterInvariants {
     queue.fold(entry.index() * 31 + entry.term());
     if (!member.log().keeps(entry.index(), entry.term())) {
       check(
-          !change, "O3", () -> member + " applies change " + entry.index() + ", which is not yet durable");
+          !change,
+          "O3",
+          () -> member + " applies change " + entry.index() + ", which is not yet durable");
       coverageCounters.count("entries applied before they are logged");
     }
     if (entry.index() > log.size()) {

@@ -7,8 +7,8 @@ import io.cairn.virtualtime.EventQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A planned power failure of a member. It occurs during a disk operation, or after a timeout if
- * there is none.
+ * A planned power failure of a member. It occurs during the next disk operations, or after a
+ * timeout if the disk is idle.
  */
 @OnLane("simulation")
 final class ImpendingPowerCut {

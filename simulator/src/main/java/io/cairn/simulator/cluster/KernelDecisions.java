@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Checks that the kernel answers a linearizable read or renews a lease only after consensus has
- * confirmed the leader: D6 and D7 of docs/simulator.md. A client notices a missing confirmation
- * only if another leader has been elected at that moment.
+ * Checks that the kernel serves a linearizable read or renews a lease only after consensus has
+ * confirmed the leader (D6 and D7 of docs/simulator.md). A client would notice a missing
+ * confirmation only if another leader was elected at that moment.
  */
 @OnLane("simulation")
 public final class KernelDecisions {

@@ -38,7 +38,8 @@ public final class LogInvariants {
 
   private final EventQueue queue;
   private final RaftDecisions decisions;
-  private final Map<Place, Known> entries = new HashMap<>(); // never iterated
+  // This map is never iterated, so its order does not matter.
+  private final Map<Place, Known> entries = new HashMap<>();
   private final Map<Long, Watched> members = new TreeMap<>();
   private final List<Long> committedTerms = new ArrayList<>(List.of(0L));
 
@@ -328,7 +329,7 @@ public final class LogInvariants {
       }
     }
 
-    /** O1: a message claims only what is durable. */
+    /** O1: a message acknowledges only state that is durable. */
     @Override
     public void leaves(Effects.Outgoing outgoing) {
       settle();

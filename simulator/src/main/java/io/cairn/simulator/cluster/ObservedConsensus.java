@@ -86,7 +86,7 @@ final class ObservedConsensus implements Consensus {
   @Override
   public CompletionStage<Long> readIndex() {
     LongConsumer check = readStarts();
-    // The check has to precede the caller's callbacks, which may answer a client.
+    // Run the check before the caller's callbacks, which may respond to a client.
     CompletableFuture<Long> checked = new CompletableFuture<>();
     consensus
         .readIndex()

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 public final class RightsHistory {
   private final ClusterInvariants invariants;
 
-  /** Receives only the commands of access control. */
+  /** A model that receives only the commands of access control. */
   private final StoreModel model = new StoreModel(SimulatedCluster.CLUSTER_ID);
 
   private final NavigableMap<Long, Rights> changes = new TreeMap<>(Map.of(0L, Rights.NONE));

@@ -15,7 +15,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import jakarta.inject.Singleton;
 
-/** Users, roles and tokens of one process, as in a server. */
+/** The users, roles and tokens of one simulated process, assembled as in a server. */
 @Singleton
 @Component(modules = RbacBindings.class)
 interface SimulatedAccess {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of whole members in one thread. {@link EventQueue} drives everything. */
+/** A cluster of complete members that runs on one thread, driven by an {@link EventQueue}. */
 @OnLane("simulation")
 public final class SimulatedCluster {
   /** The cluster id in response headers. */
@@ -48,7 +48,7 @@ public final class SimulatedCluster {
   private @Nullable InvariantFailure found;
   private @Nullable SimulatedArchive archive;
 
-  /** A cluster whose founders have the ids from 1 on; none of them has been started. */
+  /** Creates a cluster whose founders have IDs from 1 upwards. None of them is started. */
   public SimulatedCluster(int size, Knobs knobs, Parts parts, Rng rng) {
     this.rng = rng;
     this.knobs = knobs;
@@ -143,9 +143,9 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Whether all other members can distinguish a member's directory from any other directory. Until
-   * then, no member can detect the loss of the directory. The result is false for a sole founder,
-   * which would found a new cluster without asking any member.
+   * Whether all other members can tell this member's directory from any other, and so could detect
+   * its loss. It is false for a sole founder, which would found a new cluster without asking any
+   * member.
    */
   public boolean knowsDirectoryOf(SimulatedMember member) {
     if (founders.equals(List.of(member.id()))) {

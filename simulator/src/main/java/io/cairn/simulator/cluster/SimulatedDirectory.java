@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("simulation")
 final class SimulatedDirectory {
   /**
-   * The size that a segment must reach before later records prove that its beginning was durable.
+   * The size that a segment must reach before later records prove that its first records were
+   * durable.
    */
   private static final int COVERED_BYTES = 4_000;
 
@@ -42,8 +43,8 @@ final class SimulatedDirectory {
   private boolean rolledBack;
 
   /**
-   * Whether the member has recorded, since the older copy was restored, that other members refuse
-   * it.
+   * Whether the member has recorded that other members refuse it, since its directory was replaced
+   * by an older copy.
    */
   private boolean remembersRefusal;
 

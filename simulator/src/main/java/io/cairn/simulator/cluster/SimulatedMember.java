@@ -26,7 +26,10 @@ public final class SimulatedMember {
   /** The longest time from the start of an incoming snapshot to the compaction that follows it. */
   private static final int COMPACTED_WITHIN_NANOS = 3_000_000;
 
-  /** The longest time from the refusal of a member to the crash of its witnesses, if they crash. */
+  /**
+   * The maximum delay between the refusal of a member and the injected crash of the members that
+   * refused it.
+   */
   private static final int WITNESS_DIES_WITHIN_NANOS = 2_000_000;
 
   private final SimulatedCluster cluster;
@@ -190,7 +193,7 @@ public final class SimulatedMember {
     clearAway();
     mayFail = true;
     if (!isRolledBack()) {
-      log.forgets(); // Other members rely on the acknowledgements from before the first loss.
+      log.forgets(); // Other members still rely on the acknowledgements from before the first loss.
     }
     directory.rollBack();
     return true;
@@ -338,7 +341,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Starts a removed member again: the others must refuse it as removed. */
+  /** Restarts a removed member, which the others must then refuse. */
   public void bringBack() {
     removed = false;
     cluster.reached().count("removed members started again");

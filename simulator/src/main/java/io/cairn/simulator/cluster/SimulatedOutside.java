@@ -8,7 +8,10 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The environment of a shared log. The log has faults during the same phase as the members. */
+/**
+ * The simulated environment of a shared log. Faults are injected into the log and the members in
+ * the same phase.
+ */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {
   private final EventQueue queue;

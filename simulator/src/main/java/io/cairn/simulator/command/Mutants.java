@@ -30,8 +30,8 @@ final class Mutants {
   private static final int CHEAP_SEEDS = 500;
 
   /**
-   * Normal runs try only bugs that were found within this many seeds before. Any code change alters
-   * the course of each seed, so a bug that only a few seeds reveal could be missed.
+   * Normal runs try only bugs that were last found within this many seeds. Any code change alters
+   * what each seed does, so a bug that few seeds reveal could be missed.
    */
   private static final int QUICK_SEEDS = 3;
 
@@ -136,7 +136,7 @@ final class Mutants {
     Path common = git.resolve("commondir");
     Path shared = Files.exists(common) ? git.resolve(Files.readString(common).strip()) : git;
     Path loose = shared.resolve(ref);
-    // A packed reference changes rarely: its name is enough.
+    // A packed reference rarely changes, so use its name instead of its commit.
     return Files.exists(loose) ? Files.readString(loose).strip() : named;
   }
 

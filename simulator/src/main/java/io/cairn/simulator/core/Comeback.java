@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 final class Comeback {
-  /** A smaller cluster cannot have a minority of two members. */
+  /** The minimum cluster size in which two members are a minority. */
   static final int MEMBERS_MIN = 5;
 
   private static final int TICKS_MAX = 40;

@@ -42,8 +42,8 @@ final class CoreInvariants {
   private long acknowledged;
 
   /**
-   * Null in a copy. These checks depend on the order of earlier steps, so the explorer could not
-   * recognize equal states.
+   * The checker of Raft decisions; null in a copy. Its checks depend on the order of earlier steps,
+   * which would keep the explorer from recognizing equal states.
    */
   private @Nullable RaftDecisions decisions;
 
@@ -246,7 +246,12 @@ final class CoreInvariants {
       check(
           member.diskLog.containsKey(accepted.match())
               || accepted.match() <= Math.max(member.diskCut, member.engine.index()),
-          () -> "I14 n" + member.id + " acknowledges " + accepted.match() + ", which is not yet durable");
+          () ->
+              "I14 n"
+                  + member.id
+                  + " acknowledges "
+                  + accepted.match()
+                  + ", which is not yet durable");
     }
     if (message instanceof Message.VoteRequest request && !request.pre()) {
       check(

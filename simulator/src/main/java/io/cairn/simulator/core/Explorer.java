@@ -96,8 +96,8 @@ public final class Explorer {
    */
   private final Map<Object, Integer> numbers = new HashMap<>();
 
-  // Hashes of those numbers: among a hundred million states, two share a hash with a probability of
-  // 1:3000.
+  // The hashes of visited states. Among a hundred million states, the probability of a collision is
+  // 1 in 3000.
   private final Set<Long> met = new HashSet<>();
   private final Deque<SmallWorld.Move> path = new ArrayDeque<>();
   private int depth;

@@ -66,7 +66,8 @@ public final class RandomCluster {
   public static Map<String, Integer> play(long seed) {
     RandomCluster world = new RandomCluster(seed);
     world.run();
-    // Safety was checked at every step. See dependsOnARemovedMember for why no member can lead.
+    // Safety was checked at every step. Skip the liveness check if no member can lead; see
+    // dependsOnARemovedMember.
     if (!world.dependsOnARemovedMember()) {
       InvariantViolation.check(
           world.leaders().size() == 1, "the cluster has one leader after the faults (L1)");
@@ -101,7 +102,7 @@ public final class RandomCluster {
   }
 
   private void run() {
-    // A separate random stream keeps the course of all other clusters independent of this choice.
+    // Use a separate random stream, so that this choice does not change the runs of other clusters.
     Rng chance = dice.split("comebacks");
     Comeback comeback = new Comeback(cluster, chance);
     boolean leadersReturn = size >= Comeback.MEMBERS_MIN && chance.below(2) == 0;

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A small cluster of cores at one moment, and all its possible next events. Entries are applied as
- * soon as possible, and a crashed member restarts at once; everything else may be delayed.
+ * One state of a small cluster of Raft cores, with all events that can happen next. Entries are
+ * applied as soon as possible, and a crashed member restarts immediately; everything else may be
+ * delayed.
  */
 final class SmallWorld {
   /** The election timeout in ticks. */
@@ -40,7 +41,7 @@ final class SmallWorld {
   private final Explorer.Bounds bounds;
   private final CoreCluster cluster;
 
-  /** The remaining number of bounded events. */
+  /** How many more events of each bounded kind may occur. */
   private final EnumMap<Scarce, Integer> left;
 
   /** A cluster that has just been founded. */

@@ -23,8 +23,9 @@ public interface Storage {
   Engines onNewDisk(EventQueue queue, List<Table> tables);
 
   /**
-   * Sorted maps that give only the guarantees that {@code io.cairn.spi.storage} requires: a crash
-   * undoes any number of the commits since the last barrier. This is by far the fastest storage.
+   * Returns a storage of sorted maps that gives only the guarantees of {@code
+   * io.cairn.spi.storage}: a crash may undo any number of the commits since the last barrier. This
+   * is by far the fastest storage.
    */
   static Storage model() {
     return new ModelStorage();

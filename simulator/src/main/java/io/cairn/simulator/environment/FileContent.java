@@ -21,8 +21,8 @@ final class FileContent {
     final Write write;
 
     /**
-     * The virtual time of the write. A task runs without interruption, so this time is in the
-     * future if the task has already waited for a sync.
+     * The virtual time of the write. It may be in the future if the task has already waited for a
+     * sync, because tasks run without interruption.
      */
     final long writtenAtNanos;
 

@@ -64,7 +64,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   private long pausedUntilNanos;
   private @Nullable SimulatedLane running;
 
-  /** Whether the consensus lane waits for the work of the log lane. */
+  /** Whether the consensus lane blocks while the log lane works. */
   private final boolean waitsForLog;
 
   private long logBusyUntilNanos;

@@ -165,8 +165,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * Connects back to an unknown member that has connected and disconnected, to learn whether that
-   * member refuses this one, and why.
+   * Connects back to an unknown member that connected and then disconnected, to learn whether it
+   * refuses this member, and why.
    */
   private void callBack(NetworkEnd caller) {
     if (peers.containsKey(caller.member) || refuses(caller) != null) {

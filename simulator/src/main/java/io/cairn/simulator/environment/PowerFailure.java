@@ -44,7 +44,7 @@ final class PowerFailure {
     return mode == ALL || mode >= TORN || (mode == HALF && rng.below(2) == 0);
   }
 
-  /** The part of a surviving write that is on the medium. */
+  /** Returns the part of a surviving write that reached the disk. */
   FileContent.Write leavesOf(FileContent.Write write, FileContent content) {
     return mode >= TORN ? torn(write, content) : write;
   }

@@ -104,8 +104,7 @@ public final class SimulatedDisk implements Disk {
   }
 
   /**
-   * Sets a function that tells whether the completion of a sync is invisible until its duration has
-   * elapsed.
+   * Sets a condition under which a sync takes effect only after its simulated duration has elapsed.
    */
   public void syncsAreInvisibleWhile(BooleanSupplier invisible) {
     goesOn = invisible;
@@ -432,8 +431,8 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // Data that a sync of a dead process is still writing is not dirty, so this failure does
-          // not lose it.
+          // This failure does not lose data that a sync of a dead process is still writing, because
+          // that data is no longer dirty.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

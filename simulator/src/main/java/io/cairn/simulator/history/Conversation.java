@@ -4,8 +4,8 @@ package io.cairn.simulator.history;
 import java.util.List;
 
 /**
- * The order of the messages of one watch stream, which the {@link Watching}s of its watchers do not
- * contain.
+ * The order of the messages on one watch stream. The {@link Watching} records of its watchers do
+ * not contain that order.
  *
  * @param client the client of the stream
  * @param member the member that served it
@@ -24,9 +24,9 @@ public record Conversation(int client, long member, List<Said> messages) {
   public enum Kind {
     /** A watcher was created. */
     CREATED,
-    /** Events; their last revision is complete. */
+    /** Events whose last revision is complete. */
     EVENTS,
-    /** Events; their last revision continues in the next message. */
+    /** Events whose last revision continues in the next message. */
     FRAGMENT,
     /** Everything up to the revision has been sent. */
     PROGRESS,

@@ -6,7 +6,7 @@ public final class Users {
   /** The user with all permissions. */
   public static final String ROOT = "root";
 
-  /** Clients from this number on check the cluster and need all permissions. */
+  /** Clients with this number or higher probe the cluster and have all permissions. */
   private static final int FIRST_PROBE = 90;
 
   private Users() {}

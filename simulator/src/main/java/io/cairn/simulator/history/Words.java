@@ -47,7 +47,7 @@ final class Words {
     return words.peek();
   }
 
-  /** Takes the next word if it is this one. */
+  /** Consumes the next word if it equals the given word. */
   boolean take(String word) {
     if (word.equals(words.peek())) {
       words.remove();

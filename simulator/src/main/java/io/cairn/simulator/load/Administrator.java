@@ -24,7 +24,10 @@ import java.util.List;
 public final class Administrator {
   private static final List<String> ROLES = List.of("r1", "r2", "r3");
 
-  /** Adjacent ranges that together are the prefix "k", so that a user can lose a part of it. */
+  /**
+   * Adjacent ranges that together cover the prefix "k", so that a user can lose access to part of
+   * the prefix.
+   */
   private static final List<KeyRange> PARTS =
       List.of(range("k", "kb"), range("kb", "kd"), range("kd", "l"));
 

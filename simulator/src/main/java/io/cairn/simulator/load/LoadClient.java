@@ -39,7 +39,7 @@ public final class LoadClient {
   private boolean stopped;
   private long pending;
 
-  // Both timers are cancelled when the call completes.
+  // The timeout of the call. This timer and the next are cancelled when the call completes.
   private EventQueue.@Nullable Event patience;
   private EventQueue.@Nullable Event connection;
 

@@ -35,13 +35,16 @@ public final class RandomCalls {
    */
   private static final int BUSY_LEASES = 4;
 
-  /** A client that pauses this long between its calls treats all leases alike. */
+  /**
+   * A client that pauses at least this long between calls chooses all leases with equal
+   * probability.
+   */
   private static final int QUIET_MICROS = 250_000;
 
   /** A value of this length spans several disk sectors, so that writes can be torn. */
   private static final int LONG_VALUE = 1500;
 
-  /** One in this many values has the maximum length, in runs that use long values. */
+  /** In runs with long values, one in this many values has the maximum length. */
   private static final int VALUES_PER_LONGEST = 300;
 
   private static final List<Compare.Target> TARGETS =

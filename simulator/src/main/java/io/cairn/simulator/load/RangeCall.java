@@ -26,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One read of a range, in one of the ways in which a transport can ask for it. Parts are requested
- * one at a time, so that writes and compactions come between them, and are joined into one result.
+ * One read of a range, in any of the forms that a transport can request. Parts are requested one at
+ * a time, so that writes and compactions can happen in between, and are then joined into one
+ * result.
  */
 @OnLane("simulation")
 final class RangeCall {

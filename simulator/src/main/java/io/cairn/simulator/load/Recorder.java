@@ -28,7 +28,8 @@ public final class Recorder {
 
   private final List<Watching> watchings = new ArrayList<>();
   private final List<Conversation> conversations = new ArrayList<>();
-  private final Map<EventId, Watching.Event> events = new HashMap<>(); // never iterated
+  // This map is never iterated, so its order does not matter.
+  private final Map<EventId, Watching.Event> events = new HashMap<>();
 
   /** A cache of recent messages. Many clients receive the same message at about the same time. */
   private final @Nullable Object[] messages = new Object[1 << 14];

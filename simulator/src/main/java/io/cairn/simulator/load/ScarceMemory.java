@@ -15,7 +15,8 @@ final class ScarceMemory implements AnswerRoom {
 
   @Override
   public boolean take(long bytes) {
-    return true; // Always succeed, because the model expects the complete response to a write.
+    // Always succeed, because the model expects the response to a write to be complete.
+    return true;
   }
 
   @Override

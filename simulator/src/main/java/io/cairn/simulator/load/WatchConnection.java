@@ -254,8 +254,8 @@ final class WatchConnection {
   }
 
   /**
-   * Continues with the events that were read again, if they have the same length as before. The
-   * length must match because the client may already have the beginning of the message.
+   * Continues with events that were read again. They must have the same length as before, because
+   * the client may already have the beginning of the message.
    */
   private void takeAgain(WatchMessage.Events events, @Nullable List<Bytes> runs) {
     if (over) {

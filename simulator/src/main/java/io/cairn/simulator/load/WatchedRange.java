@@ -104,7 +104,7 @@ final class WatchedRange {
   }
 
   void progress(long revision) {
-    // Of consecutive notifications only the last matters, and there are many.
+    // Keep only the last of consecutive progress notifications, because there are many.
     if (!messages.isEmpty()
         && messages.getLast() instanceof Received.Progress(long before)
         && before <= revision) {
@@ -119,7 +119,7 @@ final class WatchedRange {
     next = compactRevision;
   }
 
-  /** Records the messages since the last request, if it was answered. */
+  /** Records the messages since the last request, if that request got a response. */
   void record(int client, long member, Recorder recorder) {
     if (createdRevision >= 0) {
       recorder.watched(

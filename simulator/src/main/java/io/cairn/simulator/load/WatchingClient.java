@@ -129,7 +129,7 @@ public final class WatchingClient {
     actLater();
   }
 
-  /** Reads everything from now on and does nothing else, so that it catches up. */
+  /** Makes the client read all messages and take no other action, so that it catches up. */
   public void settle() {
     settles = true;
     List.copyOf(lapsed).forEach(this::cancel);
@@ -432,7 +432,7 @@ public final class WatchingClient {
 
   /**
    * Requests a refused watcher again after a delay, on a new stream if the token was refused. After
-   * the faults the permissions no longer change, so the client becomes root to catch up.
+   * the fault phase the permissions no longer change, so the client switches to root to catch up.
    */
   private void retry(WatchedRange range, Reason reason, WatchConnection from) {
     credentials.note(new Outcome.No(reason));

@@ -22,7 +22,9 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
     }
   }
 
-  /** Cairn's Raft over engines that give only the guarantees of their contract. */
+  /**
+   * Returns Cairn's Raft on model engines that give only the guarantees of the storage contract.
+   */
   public static Parts ofCairn() {
     return new Parts(SimulatedRaft::fixture, List.of(Storage.model()));
   }

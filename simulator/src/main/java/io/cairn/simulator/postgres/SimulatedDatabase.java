@@ -31,7 +31,9 @@ final class SimulatedDatabase {
   private static final int LATENCY_NANOS = 1_000_000;
   private static final int TIMEOUT_NANOS = 150_000_000;
 
-  /** Violations of the journal's rules, which the kit and the simulator must find. */
+  /**
+   * Bugs that can be planted in the journal. The kit and the simulator must detect each of them.
+   */
   enum Bug {
     /** A delayed exchange takes effect after a newer exchange (J4). */
     NO_FENCE,

@@ -5,7 +5,10 @@ import java.util.List;
 
 /** A fault or an operator's action. The member is given by its number, or {@link #LEADER}. */
 public sealed interface Fault {
-  /** Stands for the leader at the time of the fault; in a restart, for any member that is down. */
+  /**
+   * A placeholder for the leader at the time of the fault. In a restart, it means any member that
+   * is down.
+   */
   long LEADER = 0;
 
   /** A process is killed. With {@code power}, its disk loses unsynced data. */
@@ -136,7 +139,7 @@ public sealed interface Fault {
     TRANSFER,
     /** Changes of membership. */
     CHANGE,
-    /** Damage at rest. */
+    /** Corruption of data at rest. */
     ROT,
     /** Defragmentation. */
     DEFRAGMENT,

@@ -181,8 +181,8 @@ final class Nemesis {
       }
       case Fault.RollBack(long number) -> {
         SimulatedMember member = find(number);
-        // Members that are added later cannot detect the older copy, so plans that add members skip
-        // this fault.
+        // Skip this fault in plans that add members, because members added later cannot detect the
+        // older copy.
         boolean again = member != null && member.isRolledBack() && !member.isUp();
         if (member != null && !grows && (again || mayBeDamaged(member)) && member.rollBack()) {
           coverageCounters.count("directories rolled back" + (again ? " again" : ""));

@@ -51,9 +51,9 @@ final class Repairs {
   }
 
   /**
-   * Keeps a member broken: it is stopped, or disconnected in one or both directions. The member is
-   * never reachable from only part of the majority, because it could then keep a leader in office
-   * that the other members never hear from.
+   * Keeps a member faulty: stopped, or disconnected in one or both directions. It is never
+   * reachable from only part of the majority, because it could then keep a leader in office that
+   * the other members never hear from.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);
@@ -123,9 +123,9 @@ final class Repairs {
   }
 
   /**
-   * Restarts a removed member whose vote is needed, as an operator of etcd would. A member that has
-   * not learned of the removal of other members still needs their votes, although they have
-   * stopped. This also applies to the remaining member of a cluster of two.
+   * Restarts a removed member whose vote is needed, as an etcd operator would. A member that has
+   * not learned of a removal still needs the vote of the removed member. The same applies to the
+   * remaining member of a cluster of two.
    */
   private boolean bringBackIfNeeded() {
     for (SimulatedMember member : List.copyOf(core)) {
@@ -237,8 +237,9 @@ final class Repairs {
   }
 
   /**
-   * Stops removed members that would wait forever, as an operator would. A member that was removed
-   * before it learned of the cluster's later members knows no member that could refuse it.
+   * Stops removed members that would otherwise wait forever, as an operator would. Such a member
+   * was removed before it learned of the current members, so it cannot contact any member that
+   * would refuse it.
    */
   private void stopUnreachableRemovedMembers(List<Long> belonging) {
     List<Long> current = undamaged(belonging);

@@ -29,12 +29,12 @@ final class Review {
   private static final long SEARCH_STEPS = 200_000;
 
   /**
-   * The longest history that is searched for an order. Each step looks at all calls that were never
-   * answered, so the time grows faster than the history.
+   * The maximum length of a history that is searched for an order. Each step examines all calls
+   * without a response, so the time grows faster than the history.
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
 
-  /** Only reads and keep-alives fail with this reason, and clients retry those. */
+  /** Only reads and keep-alives fail with this reason, and clients retry them. */
   private static final String LEADER_CHANGED = new Reason.LeaderChanged().toString();
 
   private final CoverageCounters reached;

@@ -128,7 +128,8 @@ public final class Simulation {
         cluster.reached().count("halts caused by injected damage");
       }
     } catch (InvariantFailure failure) {
-      // A removal that was in progress may leave so few members that half of them are damaged.
+      // A removal that was in progress may leave so few members that half of them are damaged, in
+      // which case no progress is possible.
       if (failure.isAboutProgress() && !repairs.canProceed()) {
         cluster.reached().count("halts caused by injected damage");
       } else {

@@ -38,7 +38,10 @@ public final class Swarm {
   /** The largest divisor of periods; it turns five minutes into one second. */
   private static final int TIME_DIVISOR_MAX = 300;
 
-  /** With this interval between calls, a short log is overwritten within a second. */
+  /**
+   * The interval between calls of a busy client. At this rate, a short log is overwritten within a
+   * second.
+   */
   private static final int BUSY_MICROS = 3_000;
 
   private static final int LONGEST_VALUE = 1_000_000;
@@ -77,8 +80,8 @@ public final class Swarm {
   }
 
   /**
-   * Returns the plan with members that go down in turn, so that they need snapshots, and with state
-   * that takes minutes to arise in production, such as lease checkpoints.
+   * Returns a plan in which members go down in turn, so that they need snapshots. The plan also
+   * creates state that takes minutes to arise in production, such as lease checkpoints.
    */
   private static Plan withSnapshots(Plan plan, Rng dice) {
     // Add only one more class of faults, because clients can hardly write under many at once.
@@ -109,8 +112,8 @@ public final class Swarm {
   }
 
   /**
-   * A long run with few calls, half of them on leases that outlive several leaders. Each leader is
-   * paused repeatedly, so that others may replace it.
+   * Returns a long run with few calls, half of them on leases that outlive several leaders. Each
+   * leader is paused repeatedly, so that other members can replace it.
    */
   public static Plan leases(long seed) {
     Plan drawn = shortPlan(seed, 3);

@@ -23,9 +23,9 @@ public interface AccessDirectory extends AccessView {
   }
 
   /**
-   * The oldest revision whose tokens can still be valid for a user (A9). It is at least the
-   * revision at which the user was added, its password was changed, or access control was turned
-   * off. It may differ between members, so applying an entry must not depend on it.
+   * The oldest auth revision whose tokens can still be valid for a user (A9). It is not before the
+   * user's creation, its last password change, or the last time access control was disabled. It may
+   * differ between members, so applying an entry must not depend on it.
    */
   default long credentialsSince(String user) {
     return revision();

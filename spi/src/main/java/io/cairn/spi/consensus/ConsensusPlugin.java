@@ -11,7 +11,10 @@ public interface ConsensusPlugin extends Plugin {
   /** Creates the engine without starting it. */
   Consensus create(PluginContext context, ConsensusOptions options);
 
-  /** Inspects this engine's files. By default, every member is assumed to have met others. */
+  /**
+   * Returns an inspector for this engine's files. By default, every member is assumed to have had
+   * contact with other members.
+   */
   default StoppedMember stoppedMember() {
     return _ -> true;
   }

@@ -15,8 +15,8 @@ import java.io.IOException;
 @FunctionalInterface
 public interface StoppedMember {
   /**
-   * Whether the member with the data directory {@code disk} has met other members. If it has, they
-   * rely on the entries that it has acknowledged.
+   * Whether the member with the data directory {@code disk} has ever had contact with other
+   * members. If so, they rely on the entries that it has acknowledged.
    */
   boolean hasMetOthers(Disk disk) throws IOException;
 

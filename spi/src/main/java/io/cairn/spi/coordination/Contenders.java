@@ -68,7 +68,10 @@ final class Contenders {
         keys, 1, 0, order, SortTarget.CREATE, false, false, false, 0, 0, 0, createdUpTo);
   }
 
-  /** Finds the place of a lease in the queue for {@code name}, at the end if it has none. */
+  /**
+   * Finds the position of a lease in the queue for {@code name}, and appends the lease if it is not
+   * queued.
+   */
   CompletionStage<Place> enter(Caller caller, Bytes name, long lease, Bytes value) {
     if (lease == 0) {
       return store

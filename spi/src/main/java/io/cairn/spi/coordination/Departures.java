@@ -106,7 +106,7 @@ final class Departures {
   private void sendQueued() {
     for (Departure next = take(); next != null; next = take()) {
       CompletableFuture<?> finished = send(next);
-      // After an immediate result the loop continues, so that refusals do not deepen the stack.
+      // Continue the loop after an immediate result, so that refusals do not cause recursion.
       if (!finished.isDone()) {
         var _ = finished.thenRun(this::sendQueued);
       }

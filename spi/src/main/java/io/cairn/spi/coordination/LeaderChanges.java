@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that the leaders of an election proclaim, in order. While a value waits to be
- * requested, the store keeps the following ones.
+ * The values that the leaders of an election proclaim, in order. Later values stay in the store
+ * until the previous value has been requested.
  */
 @OnLane("executor of the call")
 public final class LeaderChanges implements AutoCloseable {

@@ -58,7 +58,7 @@ public final class Locks {
                     header -> new Held(header, place.own().key(), place.own().createRevision())));
   }
 
-  /** Releases a lock, or the place in its queue. */
+  /** Releases a lock, or leaves its queue. */
   public CompletionStage<DeleteResult> unlock(Caller caller, Bytes key) {
     return store.kv().delete(caller, new DeleteRequest(KeyRange.single(key), false));
   }

@@ -8,6 +8,6 @@ public interface Probe {
   /** The probe of production, which never triggers. */
   Probe NONE = site -> false;
 
-  /** Whether the code at {@code site} takes its unlikely but legal choice this time. */
+  /** Whether the code at {@code site} should take its rare but legal path this time. */
   boolean hit(String site);
 }

@@ -12,6 +12,8 @@ public interface Rng {
   /** A number from 0 (inclusive) to {@code bound} (exclusive), which is positive. */
   int below(int bound);
 
-  /** An independent stream for {@code label}; drawing from it does not shift this one. */
+  /**
+   * Returns an independent stream for {@code label}. Drawing from it does not affect this stream.
+   */
   Rng split(String label);
 }

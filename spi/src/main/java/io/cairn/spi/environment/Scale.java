@@ -22,11 +22,11 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
 
   private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
 
-  // This flag lets production skip the thread-local look-up. Only a thread that has set the flag
-  // needs to see it.
+  // Whether any thread has set a scale, which lets production skip the thread-local lookup. Only a
+  // thread that has set the flag needs to see it.
   private static boolean isUsed;
 
-  /** Checks the ranges. */
+  /** Validates the settings. */
   public Scale {
     if (countMax < 1
         || bytesDivisor < 1

@@ -24,8 +24,8 @@ final class AgedBytes {
     long bytes;
 
     /**
-     * The sum, over all bytes, of the tick at which each was added. It may overflow, but the ages
-     * derived from it do not.
+     * The sum, over all bytes, of the tick at which each byte was added. The sum may overflow, but
+     * the ages derived from it are still correct.
      */
     long byteTicks;
 

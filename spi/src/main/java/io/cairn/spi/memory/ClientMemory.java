@@ -55,8 +55,8 @@ public final class ClientMemory implements MetricSource {
   private final LongSupplier nanos;
   private final EventLog log;
 
-  // Any thread writes and reads these counters. They are read one by one, so a decision may rest on
-  // a sum that is off by the changes in flight.
+  // Any thread reads and writes the following counters. They are read one by one, so their sum may
+  // be off by concurrent changes.
 
   /** The bytes reserved by accounts that are neither evicted nor closed. */
   private final AtomicLong staying = new AtomicLong();

@@ -21,7 +21,8 @@ final class EvictionChoice {
 
   /** The accounts to evict so that the remaining ones reserve at most {@code targetBytes}. */
   static List<MemoryAccount> of(List<Candidate> oldestFirst, long capacity, long targetBytes) {
-    // This is more than the 3/4 that idle connections may take, and less than the target.
+    // The exempt amount is above the 3/4 that idle connections may use, and below the eviction
+    // target.
     long exemptBytesLeft = capacity / 16 * 13;
     long excess = -targetBytes;
     List<Candidate> exposed = new ArrayList<>();
@@ -33,7 +34,7 @@ final class EvictionChoice {
         exposed.add(each);
       }
     }
-    // The sort is stable, so the reversed list has the newest first among equal weights.
+    // The sort is stable, so among equal weights the reversed list has the newest account first.
     exposed.sort(Comparator.comparingLong(Candidate::weight));
     List<MemoryAccount> chosen = new ArrayList<>();
     for (Candidate heaviest : exposed.reversed()) {

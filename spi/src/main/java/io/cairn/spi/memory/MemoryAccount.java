@@ -24,7 +24,7 @@ public final class MemoryAccount implements AutoCloseable {
   /** An idle account keeps this reservation, which is enough for one small request. */
   public static final int SPARE_BYTES = 2048;
 
-  /** The most that a small connection holds. See {@link ClientMemory}. */
+  /** The maximum memory of a connection that counts as small. See {@link ClientMemory}. */
   private static final int SMALL_BYTES = 8 << 10;
 
   private static final int HEADROOM_BYTES_MAX = 32 << 10;
@@ -160,7 +160,7 @@ public final class MemoryAccount implements AutoCloseable {
     }
     long heldBytes = held.total();
     long spare = reservedBytes - heldBytes;
-    // The band is wide, so that a batch of calls changes the shared counter only a few times.
+    // Reserve generous headroom, so that a batch of calls rarely changes the shared counter.
     long headroom = heldBytes == 0 ? 0 : Math.min(SPARE_BYTES + heldBytes / 8, HEADROOM_BYTES_MAX);
     if (spare >= 0 && spare <= SPARE_BYTES + 2 * headroom) {
       return false;

@@ -16,7 +16,8 @@ public final class Histogram {
   private static final double NANOS_PER_SECOND = 1e9;
 
   /**
-   * The number of recorded units in one published unit. Dividing rounds better than multiplying.
+   * The number of recorded units per published unit. It is a divisor, because division rounds
+   * better than multiplication.
    */
   private final double divisor;
 
@@ -30,7 +31,8 @@ public final class Histogram {
 
   private final LongAdder sum = new LongAdder();
 
-  // Set by the publishers, read by every thread that records; earlier values are in counts.
+  // The consumer of recorded values. Publishers set it, and recording threads read it; values
+  // recorded earlier are only in {@code counts}.
   private final AtomicReference<@Nullable DoubleConsumer> listener = new AtomicReference<>();
 
   private Histogram(double divisor, double[] bounds) {

@@ -34,7 +34,8 @@ public final class MetricRegistry {
       } catch (RuntimeException e) {
         failed.accept(source, e);
       } catch (Error e) {
-        // For example, a class is missing from this runtime. Metrics must never stop a member.
+        // This happens if a class is missing from the runtime, for example. Metrics must never stop
+        // a member.
         failed.accept(source, new IllegalStateException(e.toString(), e));
       }
     }

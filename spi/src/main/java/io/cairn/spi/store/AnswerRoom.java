@@ -60,7 +60,7 @@ public interface AnswerRoom {
 
   /**
    * Reserves {@code bytes} more without waiting, for data that can be read again later. Calls that
-   * {@link #await} come first, and the shared bound is never exceeded.
+   * {@link #await} memory have priority, and the shared limit is never exceeded.
    *
    * @return false if there is not enough memory; nothing is reserved then
    */

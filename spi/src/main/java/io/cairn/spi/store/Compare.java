@@ -41,7 +41,9 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
     UNKNOWN
   }
 
-  /** The other side of a comparison, by the field that the client set. */
+  /**
+   * The value that a comparison compares against. Its type shows which field the client has set.
+   */
   public sealed interface Operand {
     /** No field was set. */
     record None() implements Operand {

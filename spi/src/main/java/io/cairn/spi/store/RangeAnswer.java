@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.store;
 
-/** The result of a range request: whole, or in parts if it does not fit into memory. */
+/**
+ * The result of a range request. It is returned in one piece, or in parts if it does not fit into
+ * memory.
+ */
 public sealed interface RangeAnswer permits RangeResult, LongRangeResult {
   /** The header. */
   ResponseHeader header();

@@ -93,7 +93,7 @@ final class ArchiveRestoreCommand implements Cairnutl.Command {
 
   /**
    * Returns a revision bump that exceeds {@code laterRevisions}. It is rounded up, so that all
-   * members get the same bump while the archive grows.
+   * members get the same bump even if the archive grows between their restores.
    */
   private static long bumpBeyond(long laterRevisions) {
     return Math.ceilDiv(laterRevisions + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;

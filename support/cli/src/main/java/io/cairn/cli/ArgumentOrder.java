@@ -8,8 +8,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * etcdutl accepts the flags of a command anywhere, even before its name. picocli accepts them only
- * after it, so the names of commands are moved to the front.
+ * Moves the names of commands to the front of the arguments. etcdutl accepts a command's flags even
+ * before its name, but picocli accepts them only after it.
  */
 final class ArgumentOrder {
   private ArgumentOrder() {}

@@ -12,10 +12,10 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The offline tool, for the files of a stopped member and for backups.
+ * The offline tool for backups and for the files of a stopped member.
  *
- * <p>Commands may be abbreviated to any unambiguous prefix; errors are one line, {@code Error:
- * <text>}, on the error stream, and etcdutl's exit codes.
+ * <p>Commands may be abbreviated to any unambiguous prefix. An error is printed to standard error
+ * as one line, {@code Error: <text>}. The exit codes are those of etcdutl.
  */
 public final class Cairnutl {
   static final String NAME = "cairnutl";

@@ -182,7 +182,7 @@ final class CertCommand implements Cairnutl.Command {
     try {
       return host.matches(ADDRESS) && InetAddress.ofLiteral(host) != null;
     } catch (IllegalArgumentException e) {
-      return false; // The JDK has no other way to test that.
+      return false; // The JDK can test an address literal only by parsing it.
     }
   }
 

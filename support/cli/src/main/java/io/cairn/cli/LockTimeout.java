@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How long a command waits for a member that has the data directory open, because it is stopping.
+ * How long a command waits for a stopping member to release the data directory.
  *
  * @param nanos 0 to wait indefinitely
  * @param err receives a message that the command is waiting

@@ -14,8 +14,8 @@ import picocli.CommandLine.ParseResult;
 /**
  * {@code cairnutl migrate}: changes the backend of a stopped member.
  *
- * <p>etcdutl has a command of this name that changes the version of etcd's storage. Its flags are
- * known here: the present version is reported as such, others are refused with an explanation.
+ * <p>In etcdutl, this command changes the version of etcd's storage. Those flags are recognized: a
+ * request for the current version succeeds, and others are refused with an explanation.
  */
 final class MigrateCommand implements Cairnutl.Command {
   private static final String FROM = "--from";

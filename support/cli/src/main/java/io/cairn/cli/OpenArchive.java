@@ -147,8 +147,8 @@ final class OpenArchive implements AutoCloseable {
   }
 
   /**
-   * The only timeline. The newest of several is not a safe choice, because it may come from a
-   * recovery drill.
+   * Returns the only timeline, and fails if there are several. The newest would not be a safe
+   * default, because it may come from a recovery drill.
    */
   Timeline timeline() throws IOException, ToolException {
     List<Timeline> all = timelines();

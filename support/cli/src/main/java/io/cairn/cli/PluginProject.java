@@ -10,8 +10,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The files of a new plugin: a renamed copy of an example. The build puts the examples' sources
- * among the templates, so the code that users start with is code that the build has tested.
+ * The files of a new plugin, which are a renamed copy of an example. The build copies the examples
+ * into the templates, so users start from tested code.
  */
 final class PluginProject {
   /** The first word of an example's class names, and the name of its plugin. */

@@ -32,8 +32,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The data directory that a restore creates for a member of a new cluster. A crash leaves a
- * directory that refuses to start ({@link NewDirectory}); a failure leaves nothing.
+ * The data directory that a restore creates for a member of a new cluster. After a crash, the
+ * server refuses the incomplete directory ({@link NewDirectory}); after any other failure, it is
+ * removed.
  */
 final class RestoredMember {
   static final String BACKEND = "--backend";
@@ -181,7 +182,7 @@ final class RestoredMember {
     try {
       return DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
     } catch (StorageException.Failed failure) {
-      // Empty directories would block the next attempt.
+      // Remove empty directories, which would block the next attempt.
       if (disk.list(MemberDirectory.MEMBER).isEmpty()) {
         disk.remove(MemberDirectory.MEMBER);
       }

@@ -26,10 +26,7 @@ import picocli.CommandLine.ParseResult;
 final class ScratchEngine implements AutoCloseable {
   private static final String DIRECTORY = "--scratch-dir";
 
-  /**
-   * A placeholder, because a backup file must name at least one member. A restore replaces this
-   * member.
-   */
+  /** A placeholder member, because a backup file must name at least one. A restore replaces it. */
   private static final List<ConfigurationChange> FOUNDERS =
       List.of(
           MemberChange.ofInitialMember(1, "default", List.of("http://localhost:2380")).encode());

@@ -73,8 +73,8 @@ public final class AsyncClient {
     Thread worker = Thread.ofVirtual().name("cairn-client").start(() -> run(operation, future));
     var _ =
         future.whenComplete((_, failure) -> {
-          // Do not interrupt if the operation itself failed: the worker is running dependent
-          // actions.
+          // Do not interrupt the worker if the operation itself failed, because the worker is then
+          // running dependent actions.
           if (failure instanceof CancellationException || failure instanceof TimeoutException) {
             worker.interrupt();
           }

@@ -19,8 +19,8 @@ final class BlockingCall implements Caller.Call, AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
-   * Waits for a task and runs it. At the deadline this ends the call instead; later invocations
-   * wait without a deadline, for the request that is in flight.
+   * Waits for a task and runs it. If the deadline passes first, it ends the call. Later invocations
+   * wait without a deadline for the request that is still in flight.
    */
   void runNextTask(long deadlineNanos) throws InterruptedException {
     Runnable task =

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Acquires a lock or a leadership on the calling thread.
  *
- * <p>Each attempt has a new lease, and therefore a new key. Revoking that lease removes the key
- * whatever became of the attempt's requests, and a late request cannot affect a later attempt.
+ * <p>Each attempt uses a new lease, and therefore a new key. Revoking that lease removes the key
+ * even if the attempt's outcome is unknown, and a late request cannot affect a later attempt.
  */
 final class Contender {
   private final Session session;

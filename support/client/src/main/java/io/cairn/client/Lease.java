@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 @ThreadSafe
 public final class Lease implements AutoCloseable {
-  /** Leaves room for the arithmetic on {@link System#nanoTime}. */
+  /** The maximum TTL, chosen so that arithmetic on {@link System#nanoTime} does not overflow. */
   private static final long TTL_NANOS_MAX = Long.MAX_VALUE / 2;
 
   private final Session session;

@@ -35,11 +35,11 @@ final class Session {
   private final Elections elections;
   private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
 
-  // Each thread adds its resource before it reads this, and close() sets this before it reads the
-  // resources. So at least one of the two sees the other.
+  // Whether the client is closed. A thread adds its resource before it reads this flag, and close()
+  // sets the flag before it reads the resources, so no resource is missed.
   private volatile boolean closed;
 
-  /** Something that ends when the client is closed. */
+  /** A resource that is ended when the client is closed. */
   interface Resource {
     /** Begins to end the resource. The future completes when it has ended. */
     CompletableFuture<?> abort();

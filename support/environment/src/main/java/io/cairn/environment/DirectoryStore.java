@@ -111,7 +111,7 @@ public final class DirectoryStore implements ObjectStore {
     }
     Path directory = Objects.requireNonNull(file.getParent());
     if (!directory.equals(root)) {
-      // This fails unless the directory is empty, and an empty directory does no harm.
+      // Try to delete the directory. This fails unless it is empty, and a failure is harmless.
       var _ = directory.toFile().delete();
     }
   }

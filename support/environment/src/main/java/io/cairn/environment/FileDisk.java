@@ -114,8 +114,9 @@ public final class FileDisk implements Disk {
 
   private record ChannelFile(FileChannel channel, boolean syncs) implements DiskFile {
     /**
-     * The JDK passes a heap buffer to the system through a native one of the same size, which the
-     * thread then keeps for its life. A whole segment of the log would cost each thread 16 MB.
+     * The maximum size of one transfer from a heap buffer. The JDK copies it through a native
+     * buffer of the same size, which the thread keeps, so a whole log segment would cost each
+     * thread 16 MB.
      */
     private static final int HEAP_PIECE_BYTES = 256 << 10;
 

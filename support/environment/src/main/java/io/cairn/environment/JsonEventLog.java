@@ -46,7 +46,8 @@ public final class JsonEventLog implements AdjustableLog {
   private final List<OutputStream> outputs;
   private final Form form;
 
-  // Operators change this. A thread that has read the old level may still apply it to one event.
+  // The minimum level, which operators can change. A thread that has read the old level may still
+  // apply it to one event.
   private volatile Level least;
 
   // Guarded by this; cleared every second, so its size is bounded by the events of one second.

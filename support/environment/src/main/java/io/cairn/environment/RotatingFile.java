@@ -64,7 +64,7 @@ public final class RotatingFile extends OutputStream {
   private final String prefix;
   private final String suffix;
 
-  // Both guarded by this.
+  // The open file. This field and the next are guarded by this.
   private OutputStream output;
   private long bytes;
 
@@ -126,8 +126,8 @@ public final class RotatingFile extends OutputStream {
     ZoneId zone = policy.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
     Path backup = file.resolveSibling(prefix + TIME.format(clock.instant().atZone(zone)) + suffix);
     if (Files.exists(backup)) {
-      return; // This is the second rotation in one millisecond. The file can grow until the next
-      // line.
+      // A backup with this timestamp exists already, so postpone the rotation until the next line.
+      return;
     }
     OutputStream next;
     try {
@@ -205,7 +205,7 @@ public final class RotatingFile extends OutputStream {
           }
         }
       } catch (IOException e) {
-        // The failure could be reported only to this very log. The next rotation retries.
+        // The failure could be reported only to this log itself. The next rotation retries.
       }
     }
   }

@@ -48,7 +48,8 @@ public record SystemMemory(long totalBytes, long availableBytes) {
     }
     SystemMemory memory = new SystemMemory(kibibytes(total), kibibytes(available));
     for (String line : lines(root.resolve("proc/self/cgroup"))) {
-      String[] fields = line.split(":", 3); // number, controllers, path
+      // The fields are the hierarchy number, the controllers, and the path.
+      String[] fields = line.split(":", 3);
       if (fields.length == 3 && fields[1].isEmpty()) {
         memory = memory.withinGroups(root, VERSION_2, fields[2]);
       } else if (fields.length == 3 && List.of(fields[1].split(",", -1)).contains("memory")) {
@@ -104,7 +105,7 @@ public record SystemMemory(long totalBytes, long availableBytes) {
     for (String line : lines) {
       if (line.startsWith(label)) {
         String word = line.substring(label.length()).strip().split(" ", 2)[0];
-        // Version 1 writes a number of 19 digits for no limit.
+        // Cgroup v1 writes a 19-digit number for no limit.
         if (word.matches("[0-9]{1,18}")) {
           return OptionalLong.of(Long.parseLong(word));
         }

@@ -83,7 +83,8 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
     // Written by the cancelling thread, read by the lane: a task that misses a late cancellation
     // had begun, which X4 allows.
     private volatile boolean cancelled;
-    // Set before the task is handed out, so that cancelling finds the timer's own task.
+    // The timer's own task, so that it can be cancelled. It is set before this task is returned to
+    // the caller.
     private volatile @Nullable ScheduledFuture<?> timed;
 
     DelayedTask(Runnable task) {
@@ -102,7 +103,8 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
       cancelled = true;
       ScheduledFuture<?> waiting = timed;
       if (waiting != null) {
-        // Otherwise the timer would keep the task, and all that it refers to, until its time.
+        // Cancel the timer's task too, or it would keep this task and everything that it references
+        // until it is due.
         waiting.cancel(false);
       }
     }

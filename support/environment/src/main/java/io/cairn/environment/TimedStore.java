@@ -32,7 +32,8 @@ import java.util.function.Predicate;
 @ThreadSafe
 public final class TimedStore implements ObjectStore {
   /**
-   * The most calls in flight. An abandoned call keeps its thread and its object until it returns.
+   * The maximum number of calls in flight. An abandoned call keeps its thread and its object until
+   * it returns.
    */
   private static final int CALLS_MAX = 4;
 

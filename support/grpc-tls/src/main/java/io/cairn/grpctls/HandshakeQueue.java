@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;
 
-  /** Half of the shortest connect timeout of common clients, such as etcdctl. */
+  /**
+   * The maximum queueing time: half of the shortest connect timeout of common clients, such as
+   * etcdctl.
+   */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final transient Ticker clock;
@@ -60,7 +63,10 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
     return oldest == null ? null : preferred(oldest);
   }
 
-  /** The step to run: {@code oldest}, which has been dequeued, or the newest step in its place. */
+  /**
+   * Chooses the step to run: either {@code oldest}, which has been dequeued, or the newest step
+   * instead.
+   */
   private Runnable preferred(Runnable oldest) {
     if (oldest instanceof Step step && clock.nanoTime() - step.arrival() > PATIENCE_NANOS) {
       Runnable newest = pollLast();

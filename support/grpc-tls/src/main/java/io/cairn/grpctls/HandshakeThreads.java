@@ -24,7 +24,10 @@ import java.util.concurrent.TimeUnit;
 final class HandshakeThreads {
   private static final long IDLE_SECONDS = 30;
 
-  /** A single thread would get too little CPU time while puts keep two processors busy. */
+  /**
+   * The minimum number of threads. A single thread would get too little CPU time under a write load
+   * on two processors.
+   */
   private static final int THREADS_MIN = 2;
 
   private final HandshakeQueue queue = new HandshakeQueue(Ticker.systemTicker());

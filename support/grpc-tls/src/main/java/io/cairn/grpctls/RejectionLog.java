@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logs refused connections: each address and reason once in ten seconds, and no more than twenty
- * lines in that time, however many clients connect again and again.
+ * Logs refused connections. Each address and reason is logged at most once in ten seconds, with at
+ * most twenty lines in that time.
  */
 @ThreadSafe
 public final class RejectionLog {

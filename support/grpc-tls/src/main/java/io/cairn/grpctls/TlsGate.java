@@ -25,8 +25,8 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Precedes gRPC on the connections that an endpoint accepts. Passes on those that use TLS or plain
- * text as their address requires, and closes the others with a line in the log.
+ * The first handler of an accepted connection. It passes the connection on if it uses TLS or plain
+ * text as its address requires, and otherwise closes it and logs why.
  */
 public final class TlsGate {
   /** Set by the handshake, before the next handler is added. */
@@ -35,7 +35,10 @@ public final class TlsGate {
   /** The first byte of a TLS connection. */
   private static final int HANDSHAKE_RECORD = 0x16;
 
-  /** Far more than the handshakes in progress when all clients reconnect at once. */
+  /**
+   * The maximum number of unfinished handshakes. It is far above the number in progress when all
+   * clients reconnect at once.
+   */
   static final int UNFINISHED_MAX = 4096;
 
   /** An estimate of the keys, transcript and buffers of a handshake, apart from its input. */

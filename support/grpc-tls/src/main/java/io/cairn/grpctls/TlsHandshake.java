@@ -77,7 +77,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void finish(ChannelHandlerContext context) {
-    // This comes first, because it fails if the certificate cannot be read.
+    // Do this first, because it fails if the certificate cannot be read.
     engines
         .identify(tls.engine().getSession())
         .ifPresent(context.channel().attr(TlsGate.IDENTITY)::set);

@@ -59,7 +59,7 @@ final class FrameReader {
       new FastThreadLocal<>() {
         @Override
         protected byte[] initialValue() {
-          // Fits a partial frame and the largest read.
+          // The buffer holds a partial frame plus the largest read.
           return new byte[6 * Frames.PAYLOAD_BYTES_MAX];
         }
       };

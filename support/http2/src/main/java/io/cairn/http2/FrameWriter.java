@@ -182,7 +182,7 @@ final class FrameWriter {
     try {
       return context.alloc().directBuffer(capacity);
     } catch (OutOfMemoryError e) {
-      // Without a failure, the peer would wait for the lost frame forever.
+      // Fail the connection, or the peer would wait forever for the lost frame.
       context.executor().execute(() -> context.pipeline().fireExceptionCaught(e));
       throw e;
     }

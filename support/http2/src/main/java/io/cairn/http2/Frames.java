@@ -18,7 +18,7 @@ final class Frames {
   /** The window of a connection and of its streams, until a frame changes it. */
   static final int DEFAULT_WINDOW_BYTES = 65_535;
 
-  // Types.
+  // The frame types.
   static final int DATA = 0;
   static final int HEADERS = 1;
   static final int PRIORITY = 2;
@@ -30,14 +30,14 @@ final class Frames {
   static final int WINDOW_UPDATE = 8;
   static final int CONTINUATION = 9;
 
-  // Flags.
+  // The frame flags.
   static final int ACK = 0x1;
   static final int END_STREAM = 0x1;
   static final int END_HEADERS = 0x4;
   static final int PADDED = 0x8;
   static final int PRIORITIZED = 0x20;
 
-  // Settings: an identifier (2) and a value (4) each.
+  // Each setting consists of an identifier (2 bytes) and a value (4 bytes).
   static final int SETTING_BYTES = 6;
   static final int HEADER_TABLE_SIZE = 1;
   static final int ENABLE_PUSH = 2;

@@ -31,7 +31,7 @@ public final class HeaderBlock {
       if (index != 0) {
         block.write(0x80 | index);
       } else {
-        block.write(0); // A literal name and value.
+        block.write(0); // A zero byte introduces a header with a literal name and a literal value.
         writeString(block, field.name());
         writeString(block, field.value());
       }

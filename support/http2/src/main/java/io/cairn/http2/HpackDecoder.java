@@ -25,7 +25,10 @@ final class HpackDecoder {
 
   private static final int SLOTS = TABLE_BYTES_MAX / HeaderField.OVERHEAD;
 
-  /** Four bytes after the prefix hold more than any valid length or index. */
+  /**
+   * The limit on an integer's continuation: four bytes after the prefix are enough for any valid
+   * length or index.
+   */
   private static final int INTEGER_SHIFT_MAX = 21;
 
   /** The dynamic table: a ring of {@link #count} fields that starts at {@link #newest}. */

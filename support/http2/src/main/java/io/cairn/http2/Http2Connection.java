@@ -69,7 +69,7 @@ final class Http2Connection {
   private final Map<Integer, Http2Stream> streams = new HashMap<>();
   private State state = State.NEW;
 
-  /** The timeout of the states new, warned and closed. */
+  /** The timer for the timeouts of the states NEW, WARNED and CLOSED. */
   private @Nullable Future<?> timer;
 
   private int lastOpened;

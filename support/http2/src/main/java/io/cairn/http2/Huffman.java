@@ -68,7 +68,7 @@ final class Huffman {
         unread |= (bytes[at++] & 0xffL) << (Long.SIZE - unreadBits);
       }
       if (unreadBits < Byte.SIZE && (unread | -1L >>> unreadBits) == -1) {
-        return new String(text, 0, length, ISO_8859_1); // Ones pad the last byte.
+        return new String(text, 0, length, ISO_8859_1); // The last byte is padded with one-bits.
       }
       long next = unread >>> Integer.SIZE;
       int bits = BITS_MIN;

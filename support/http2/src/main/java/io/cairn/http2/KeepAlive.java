@@ -78,7 +78,7 @@ final class KeepAlive {
     } else if (heardNanos - pingedNanos >= nanosMin) {
       pingedNanos = heardNanos;
     } else if (++strikes > STRIKES_MAX) {
-      // Clients look for this text, and double their interval.
+      // gRPC clients match this text, and then double their ping interval.
       throw new ProtocolViolation(ErrorCode.ENHANCE_YOUR_CALM, "too_many_pings");
     }
     writer.ping(payload, true);

@@ -63,8 +63,8 @@ final class Acceptor {
     Inbound inbound = new Inbound(environment, peer, channel, stream, this::limitUnknownCallers);
     peer.accepted(channel, inbound, MemberIncarnation.of(handshake));
     if (known == null) {
-      // This follows the registration of the stream, so that the peer is not removed if connecting
-      // back fails.
+      // Do this after registering the stream, so that the peer is not removed if connecting back
+      // fails.
       peer.reach(handshake.urls());
     }
     inbound.open();

@@ -17,9 +17,9 @@ public final class GrpcNetworkPlugin implements NetworkPlugin {
   private static final int ENVELOPE_BYTES = 4 << 20;
 
   /**
-   * The minimum size limit for messages, regardless of this member's request limit. Peers may have
-   * another limit, for example during a rolling change, and the log and the store keep data written
-   * under an earlier limit. A log entry has at most 14 MiB.
+   * The minimum size limit for messages, which fits the largest log entry (14 MiB). This member's
+   * request limit is not enough: peers may have another limit, and the log may hold data written
+   * under an earlier one.
    */
   public static final int MESSAGE_BYTES_MIN = 18 << 20;
 

@@ -129,7 +129,7 @@ final class NameLookup {
     try {
       return List.of(resolver.addressesOf(host));
     } catch (UnknownHostException e) {
-      return List.of(); // The caller reports that there are none.
+      return List.of(); // Return no addresses; the caller reports that.
     }
   }
 

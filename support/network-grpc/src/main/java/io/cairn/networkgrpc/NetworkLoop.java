@@ -24,8 +24,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The single thread of the peer network: it handles the sockets and the tasks of this lane. One
- * thread is enough, because it only copies bytes, and it owns all state here.
+ * The single thread of the peer network. It handles the sockets and the tasks of this lane, and
+ * owns all network state. One thread is enough, because it only copies bytes.
  */
 @ThreadSafe
 final class NetworkLoop implements Lane {

@@ -41,7 +41,7 @@ public record PeerNetworkOptions(
   /** Enough to establish a connection on a busy machine and over a slow network. */
   private static final long SILENCE_MILLIS_MIN = 1000;
 
-  /** Checks the ranges. */
+  /** Validates the settings. */
   public PeerNetworkOptions {
     advertisedUrls = List.copyOf(advertisedUrls);
     if (messageBytesMax < MESSAGE_BYTES_MIN) {

@@ -45,7 +45,8 @@ final class PeerPort {
   private static final long PREFACE_SECONDS_MAX = 5;
 
   /**
-   * Each stranger may hold half a megabyte of unread responses. Members are strangers only briefly.
+   * The maximum number of connections that are not known to come from a member. Each may hold half
+   * a megabyte of unread responses.
    */
   static final int STRANGERS_MAX = 64;
 
@@ -75,7 +76,7 @@ final class PeerPort {
   /** Counts a connection that has just been accepted, and evicts one if there are too many. */
   void admit(Channel connection, BooleanSupplier isOfMember) {
     ConnectionMemory.prepare(
-        connection); // The connection's first bytes decide whether it gets an account.
+        connection); // The connection's first bytes decide whether it gets a memory account.
     connections.put(connection, isOfMember);
     var _ = connection.closeFuture().addListener(closed -> connections.remove(connection));
     List<Channel> strangers =
@@ -108,8 +109,8 @@ final class PeerPort {
   }
 
   /**
-   * Waits for the first bytes, which distinguish members from HTTP/1.1 clients. The server must
-   * send nothing before them, but gRPC would send its settings at once.
+   * Waits for the first bytes, which distinguish members from HTTP/1.1 clients. It precedes gRPC,
+   * which would send its settings before the protocol is known.
    */
   private final class Guard extends ChannelInboundHandlerAdapter {
     private final Supplier<ChannelHandler> grpc;

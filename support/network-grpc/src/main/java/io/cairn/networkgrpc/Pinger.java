@@ -15,9 +15,9 @@ final class Pinger {
   private static final int TICKS_OF_SILENCE = 4;
 
   /**
-   * The tick limit while data from the member arrives on other streams. A ping waits for everything
-   * that was sent before it, and a slow network may take seconds for one large message. If that
-   * closed the connection, the message would never arrive.
+   * The timeout in ticks while data from the member is arriving on other streams. It is longer,
+   * because a ping queues after large messages, which may take seconds on a slow network. Closing
+   * the connection then would lose the message each time.
    */
   private static final int TICKS_WHILE_HEARD = 5 * TICKS_OF_SILENCE;
 
@@ -27,7 +27,7 @@ final class Pinger {
   private Scheduler.Cancellable timer;
   private boolean isStopped;
 
-  /** The ticks since the unanswered ping was sent; -1 if there is none. */
+  /** The number of ticks since the pending ping was sent; -1 if no ping is pending. */
   private int pingTicks = -1;
 
   /** The time at which the last ping was sent. */

@@ -31,8 +31,8 @@ final class ClassPath {
   static final String INDEX = "cairn.jar";
 
   /**
-   * These libraries load their native code from {@code java.library.path}. Any other library may
-   * look only in its jar, and so keeps all of its native code.
+   * The libraries whose jars can be trimmed, because they load their native code from {@code
+   * java.library.path}. Other libraries may look only in their jars.
    */
   private static final Set<String> TRIMMED =
       Set.of(

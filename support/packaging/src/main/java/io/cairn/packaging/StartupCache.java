@@ -15,7 +15,10 @@ final class StartupCache {
   /** The training run begins a line with this text to have it shown in the build's log. */
   private static final String WARNING = "training: ";
 
-  /** The server's own, higher thresholds would leave the recorded profiles incomplete. */
+  /**
+   * The compile thresholds for training. The server's own thresholds are higher and would leave the
+   * recorded profiles incomplete.
+   */
   private static final String PROFILING =
       "-XX:Tier0InvokeNotifyFreqLog=7 -XX:Tier2InvokeNotifyFreqLog=11"
           + " -XX:Tier2BackedgeNotifyFreqLog=14";

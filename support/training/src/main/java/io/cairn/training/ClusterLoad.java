@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The requests that the training client sends to the members of a cluster. */
 final class ClusterLoad {
-  /** The caches of all three members must fit into the heap of one. */
+  /** The number of rounds is small, because the caches of all three members share one heap. */
   private static final int ROUNDS = 2;
 
   private static final int PUTS_AT_LEADER = 8_000;

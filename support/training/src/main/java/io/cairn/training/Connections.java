@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Several connections to one server: half of them send the headers of etcd's Go client, the others
- * none. Code that the training has not reached is left out when a method is optimized, and the
- * first request that needs that code causes a recompilation.
+ * Several connections to one server. Half of them send the headers of etcd's Go client, so that the
+ * training covers both code paths. A path that training has not reached causes a recompilation at
+ * its first use.
  */
 final class Connections implements AutoCloseable {
   static final String HOST = "127.0.0.1";

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class LocalNetwork {
-  /** The most messages in flight from one member to another; further ones are lost. */
+  /** The maximum number of messages in flight from one member to another; further ones are lost. */
   private static final int IN_FLIGHT_MAX = 4096;
 
   // Guarded by this, which is also held while connections are opened or closed.

@@ -26,7 +26,7 @@ final class MemberLanes implements AutoCloseable {
   private final ProcessExit exit;
   private final List<QueueLane> lanes = new CopyOnWriteArrayList<>();
 
-  /** One party for each lane that is running tasks, and one for the member. */
+  /** A phaser with one party for each lane that is running tasks, and one for the member. */
   private final Phaser busy = new Phaser(1);
 
   // Set by close() or a failed task; read by all threads that submit or run tasks.

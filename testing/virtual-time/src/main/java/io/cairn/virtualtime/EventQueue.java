@@ -21,7 +21,7 @@ public final class EventQueue {
   /** How many of the last events are kept for the report of a failure. */
   private static final int TRACED = 200;
 
-  /** The origin is not zero, so that code that treats zero as a special value fails. */
+  /** The initial time. It is not zero, so that code that treats zero as a special value fails. */
   private static final long ORIGIN_NANOS = 1_000_000_000;
 
   /** The heap size below which cancelled events are not removed. */
@@ -138,7 +138,7 @@ public final class EventQueue {
     moments[place] = event.atNanos;
   }
 
-  /** Removes cancelled events. The order of the others is total, so nothing else changes. */
+  /** Removes cancelled events. This does not change the order of the other events. */
   private void sweep() {
     int kept = 0;
     for (int i = 0; i < size; i++) {

@@ -27,7 +27,7 @@ public final class VirtualNetwork {
   private final Set<List<Long>> cut = new HashSet<>();
   private int lossPercent;
 
-  /** A network on which nothing ever arrives. */
+  /** Creates a network that delivers nothing. */
   public VirtualNetwork() {
     this.time = null;
   }

@@ -27,7 +27,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
   private static final long MILLI = 1_000_000;
   private static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
 
-  /** A clock that begins below zero, as {@link System#nanoTime} may. */
+  /** The initial time, which is negative, as {@link System#nanoTime} may be. */
   private static final long ORIGIN_NANOS = -6_000_000_000L;
 
   private final EventQueue queue = new EventQueue();
@@ -39,7 +39,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
   private long tasks;
   private int timers;
 
-  /** Tasks run in the order in which they were submitted. */
+  /** Creates a clock whose tasks run in the order in which they were submitted. */
   public VirtualTime() {
     this.random = new Random(0);
     this.inOrder = true;

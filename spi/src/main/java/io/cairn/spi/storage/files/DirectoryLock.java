@@ -40,8 +40,8 @@ public final class DirectoryLock implements AutoCloseable {
   private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
   /**
-   * The prefix of the system properties that record locked directories, each followed by the path.
-   * Owners in other class loaders have a separate set, but the whole process shares the properties.
+   * The prefix of the system properties that record locked directories; the path follows it.
+   * Properties are used because they are shared across class loaders, unlike the set above.
    */
   private static final String PROPERTY = "io.cairn.locked:";
 

@@ -26,7 +26,9 @@ public final class SocketClient {
   /** The memory of an idle connection: its input buffer, its socket and its thread. */
   static final int FIXED_BYTES = 16 << 10;
 
-  /** A request or response is in memory twice while its parts are joined. */
+  /**
+   * The number of copies of a request or response that are in memory while its parts are joined.
+   */
   private static final int COPIES = 2;
 
   private final Socket socket;
@@ -155,7 +157,10 @@ public final class SocketClient {
     }
   }
 
-  /** A blocked thread does not notice that its client has disconnected, so the call never ends. */
+  /**
+   * A call that never ends, because a blocked thread cannot notice that its client has
+   * disconnected.
+   */
   private record Call(String remoteAddress, MemoryAccount memory) implements Caller.Call {
     @Override
     public boolean ended() {

@@ -98,7 +98,7 @@ public final class SocketTransport implements Transport {
   @Override
   public void drain(long timeoutMillis) {
     stopAccepting();
-    // A connection that waits for a request sees the end of its input. Others send their response.
+    // Shut down the input: idle connections then end, and busy ones still send their response.
     connections.forEach(socket -> closeQuietly(socket::shutdownInput));
     awaitThreads(timeoutMillis);
   }

@@ -65,7 +65,8 @@ public final class MessageBuffer {
     if (!data.isEmpty()) {
       held = held == null ? allocator.directBuffer(data.length()) : held.discardSomeReadBytes();
       if (held.writableBytes() < data.length()) {
-        // Netty would double the capacity, and clients are charged for it.
+        // Grow the buffer explicitly, because Netty would double its capacity and the client is
+        // charged for that.
         int needed = held.writerIndex() + data.length();
         held.capacity(needed + needed / 4);
       }
@@ -121,7 +122,7 @@ public final class MessageBuffer {
   /** Removes the first message, which is complete. */
   public void remove() {
     ByteBuf rest = held().skipBytes(PREFIX_BYTES + (int) length());
-    // A few bytes must not keep the memory of a large message.
+    // Copy the rest, so that a few bytes do not keep the buffer of a large message alive.
     if (rest.readableBytes() <= rest.capacity() / 8) {
       held = rest.isReadable() ? rest.copy() : null;
       rest.release();

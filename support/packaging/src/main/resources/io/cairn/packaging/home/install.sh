@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Installs the folder in which it lies; --help says more. Needs nothing but the usual commands of a system.
+# Installs the distribution that contains this script; see --help. It needs only standard commands.
 
 usage() {
   cat <<'END'
@@ -59,13 +59,13 @@ new=$target.new
 old=$target.old
 programs='cairn cairn-local-cluster cairnutl'
 
-# Only a folder that this script or a package has filled is ever removed or replaced.
+# Only a directory that this script or a package has installed is ever removed or replaced.
 is_cairn() {
   [ -f "$1/SHA256SUMS" ] && [ -f "$1/lib/cairn.jar" ]
 }
 
-# Compares every file with its checksum, and says which are not what they were. In other languages the command
-# has another word for OK.
+# Verifies the checksum of every file, and lists the files that differ. The locale is fixed, because the command
+# translates "OK".
 verify() {
   (cd "$1" && LC_ALL=C sha256sum -c SHA256SUMS 2>&1 | grep -v ': OK$')
 }
@@ -99,7 +99,8 @@ source=$(CDPATH='' cd -P -- "$source" && pwd) || exit 1
 is_cairn "$source" || fail "'$source' is not an unpacked archive; run the script from an unpacked archive"
 [ "$source" != "$target" ] || fail "'$source' is already the installed copy"
 command -v sha256sum >/dev/null || fail "needs the command 'sha256sum' (Debian: coreutils)"
-# Killed between its last two steps, this script has left what was installed, with the plugins, beside its place.
+# If an earlier run was killed between its two renames, the old installation and its plugins are still in $old. Restore
+# them.
 if [ ! -e "$target" ] && is_cairn "$old"; then
   mv -- "$old" "$target" || exit 1
 fi
@@ -117,10 +118,10 @@ mkdir -p -- "$prefix/bin" "$prefix/lib" || exit 1
 rm -rf -- "$new" "$old" || exit 1
 trap 'rm -rf -- "$new"' EXIT
 trap 'exit 1' HUP INT TERM
-# With the times of the files, on which the runtime's cache depends.
+# Preserve modification times, because the runtime's start-up cache depends on them.
 cp -pR -- "$source" "$new" || fail "cannot copy to '$new'"
 if [ "$(id -u)" -eq 0 ]; then
-  # Whoever has unpacked the archive must not be able to change what root has installed.
+  # The user who unpacked the archive must not be able to change what root has installed.
   chown -R 0:0 "$new" || exit 1
 fi
 chmod -R u+rwX,go+rX,go-w "$new" || exit 1
@@ -134,7 +135,8 @@ if [ -d "$target" ]; then
     rm -rf -- "$new/plugins"
     cp -pR -- "$target/plugins" "$new/plugins" || exit 1
   fi
-  # Ended between these two steps, this script would leave no Cairn, and its next run none of the plugins.
+  # Ignore signals between the two renames. An interruption there would leave no installation, and the next run would
+  # lose the plugins.
   trap '' HUP INT TERM
   mv -- "$target" "$old" || exit 1
 fi
