@@ -16,7 +16,6 @@ import io.cairn.endtoend.wrong.WrongServers.WrongServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -68,8 +67,8 @@ final class WrongServersIT {
     servers.addAll(WrongServers.WITH_LOGIN);
     String rules = System.getProperty("cairn.rules");
     if (rules == null) {
-      Collections.shuffle(servers, new Random(Seeds.baseOfThisRun()));
-      return servers.stream().limit(DRAWN);
+      Random random = new Random(Seeds.baseOfThisRun());
+      return random.ints(0, servers.size()).distinct().limit(DRAWN).sorted().mapToObj(servers::get);
     }
     return servers.stream().filter(wrong -> rules.equals("all") || wrong.rule().matches(rules));
   }
