@@ -141,6 +141,23 @@ groups:
           summary: "the archive of {{ $labels.instance }} has not been verified for two days"
           action: Run 'cairnutl archive verify' daily, with credentials that may write its result.
 
+      - alert: CairnRepeatedRepairs
+        expr: sum without (kind) (cairn_repairs_last_day) > 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has repaired itself {{ $value }} times in 24 hours"
+          action: Read repairs/HISTORY in its data directory, and check its disk and memory.
+
+      - alert: CairnRepairDoesNotFinish
+        expr: cairn_repair_in_progress == 1
+        for: 30m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has not finished its {{ $labels.kind }} in 30 minutes"
+          action: Read its log, which says what the member waits for and what you have to decide.
+
       - alert: CairnCertificateExpires
         expr: cairn_tls_certificate_days_left < 14
         for: 1h

@@ -34,7 +34,8 @@ final class StorageFailureExitTest {
           (what, cause) -> {
             done.add("halted: " + what);
             throw new Halted();
-          });
+          },
+          _ -> false);
 
   @Test
   void leadershipIsHandedOverBeforeDamagedStorageEndsTheProcess() {

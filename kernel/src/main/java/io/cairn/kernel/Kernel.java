@@ -29,6 +29,7 @@ import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.repair.Scrub;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.ConsensusProposer;
 import io.cairn.kernel.request.MemberStatus;
@@ -67,8 +68,10 @@ import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
 import io.cairn.spi.tracing.RequestTracer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One member's store, assembled from its parts.
@@ -162,6 +165,9 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final MetricSource metrics;
   private final ServiceContext context;
   private final Rng rng;
+
+  // Written before the member starts; read by the threads that stop it and collect metrics.
+  private volatile @Nullable Scrub scrub;
 
   /**
    * Recovers the state of the engine, which may take as long as reading all of it.
@@ -287,7 +293,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 scheduler.lane("reclaim"),
                 requests));
     this.memberLifecycle = new MemberLifecycle(context, replica.members, parts.network());
-    this.historyComparison = new HistoryComparison(context, maintenance, replica.members, calls);
+    this.historyComparison =
+        new HistoryComparison(context, maintenance, replica.members, calls, replica.whenDamaged);
     calls.serve(this::serve);
     this.autoCompaction =
         new AutoCompaction(
@@ -386,6 +393,26 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
         rng.split("archive"));
   }
 
+  /**
+   * Declares that the caller rebuilds the engine after this member has stopped with {@link
+   * io.cairn.spi.storage.StorageException.Damaged}. Call it before {@link #start}.
+   *
+   * @param whenFound runs at most once, on any thread, when the engine has to be rebuilt
+   */
+  public void enableRebuild(Runnable whenFound) {
+    replica.whenDamaged.enableRebuild(() -> {
+      replica.transfers.distrust();
+      whenFound.run();
+    });
+  }
+
+  /** Makes this member verify its whole engine once per period. Call it at most once. */
+  public void scrubEvery(long periodNanos) {
+    Scrub begun = new Scrub(context, replica.flush, periodNanos);
+    scrub = begun;
+    begun.start(rng.split("scrub"));
+  }
+
   private CompletionStage<PeerResponse> serve(PeerRequest request) {
     return switch (request) {
       case PeerRequest.KeepAlive keepAlive -> lease.serve(keepAlive);
@@ -393,6 +420,12 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       case PeerRequest.Promote promotion -> cluster.serve(promotion);
       case PeerRequest.CompactionHash question -> historyComparison.serve(question);
       case PeerRequest.ContentHash question -> historyComparison.serve(question);
+      case PeerRequest.Soundness _ ->
+          CompletableFuture.completedFuture(replica.whenDamaged.soundness());
+      case PeerRequest.Contradicted(long revision) -> {
+        replica.whenDamaged.contradicted(revision);
+        yield CompletableFuture.completedFuture(new PeerResponse.NotNow());
+      }
       case PeerRequest.MemoryLimits _ -> CompletableFuture.completedFuture(admission.ownLimits());
       case PeerRequest.Trace note -> replica.traces.serve(note);
     };
@@ -400,6 +433,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /** Stops consensus, and makes everything applied durable in the engine. */
   public void stop() {
+    replica.whenDamaged.stop();
+    Optional.ofNullable(scrub).ifPresent(Scrub::stop);
     memberLifecycle.stop();
     autoCompaction.stop();
     historyComparison.stop();
@@ -422,6 +457,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   public void collect(MetricSink sink) {
     metrics.collect(sink);
     admission.collect(sink);
+    Optional.ofNullable(scrub).ifPresent(running -> running.collect(sink));
   }
 
   @Override

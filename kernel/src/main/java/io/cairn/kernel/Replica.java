@@ -17,6 +17,7 @@ import io.cairn.kernel.peer.ProposalTraces;
 import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.SecondaryCache;
 import io.cairn.kernel.records.ValueCache;
+import io.cairn.kernel.repair.DamagedStorage;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.snapshot.EngineSnapshots;
 import io.cairn.kernel.state.AppliedCompaction;
@@ -57,6 +58,7 @@ final class Replica implements AutoCloseable {
   final Lane background;
   final ProposalTraces traces;
   final ChangeJournal journal;
+  final DamagedStorage whenDamaged;
   final ValueCache cache;
   final SecondaryCache secondaryCache;
 
@@ -115,9 +117,14 @@ final class Replica implements AutoCloseable {
     this.background = scheduler.lane("background");
     this.traces =
         new ProposalTraces(environment.tracer(), memberStatus, new PeerCalls(parts.network()));
-    DamagedStorage whenDamaged =
+    this.whenDamaged =
         new DamagedStorage(
-            options.memberId(), parts.consensus(), parts.network(), background, environment.log());
+            memberStatus,
+            parts.consensus(),
+            parts.network(),
+            scheduler,
+            background,
+            environment.log());
     this.secondaryCache =
         new SecondaryCache(environment.spareMemory(), scheduler, background, environment.time());
     this.records = new StoredRecords(statePublisher, cache, secondaryCache, whenDamaged);

@@ -15,6 +15,7 @@ import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
+import io.cairn.kernel.repair.EngineRebuild;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.consensus.Consensus;
@@ -74,26 +75,41 @@ final class KernelFactory {
     this.clients = clients;
   }
 
-  Kernel open(StorageBackend backend, MemoryPlan plan, FileDescriptorBudget descriptors)
+  /** The engines of the data directory; none is opened yet. */
+  EngineDirectories engines(
+      StorageBackend backend, MemoryPlan plan, FileDescriptorBudget descriptors)
       throws IOException {
     disk.createDirectories(NATIVES);
     Path natives = disk.resolve(NATIVES);
+    return new EngineDirectories(
+        disk,
+        directory ->
+            metrics.measured(
+                backend.open(
+                    new StorageOptions(
+                        disk.resolve(directory),
+                        Tables.ALL,
+                        plan.engineBytes(),
+                        natives,
+                        descriptors.engineFiles()))),
+        parts.consensus()::truncatedIndex);
+  }
+
+  /** The parts with which the member fetches a snapshot instead of opening a kernel. */
+  EngineRebuild.Parts rebuildParts(EngineDirectories engines) {
+    return new EngineRebuild.Parts(
+        engines,
+        parts.consensus(),
+        parts.network(),
+        lanes,
+        home.identity().clusterId(),
+        indexBytes());
+  }
+
+  Kernel open(EngineDirectories engines, MemoryPlan plan) throws IOException {
     long begun = time.nanos();
     Consensus replication = parts.consensus();
     AccessPlugin.Parts access = parts.access();
-    EngineDirectories engines =
-        new EngineDirectories(
-            disk,
-            directory ->
-                metrics.measured(
-                    backend.open(
-                        new StorageOptions(
-                            disk.resolve(directory),
-                            Tables.ALL,
-                            plan.engineBytes(),
-                            natives,
-                            descriptors.engineFiles()))),
-            replication::truncatedIndex);
     StorageEngine engine = engines.open();
     log.info(
         "opened backend db",

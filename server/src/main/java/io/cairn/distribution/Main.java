@@ -130,6 +130,7 @@ public final class Main {
       Supplier<Server> servers =
           () -> {
             Server next = assembly.server(config, log);
+            next.allowRestart(signal.received());
             if (acceptsTls) {
               signal.onHangup(next::refreshCertificates);
             }

@@ -12,6 +12,7 @@ import io.cairn.environment.ProcessLimits;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.consensus.ConsensusException;
@@ -20,6 +21,7 @@ import io.cairn.spi.consensus.SharedLogPlugin;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.plugin.Extension;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.ApiVersion;
@@ -60,6 +62,7 @@ public final class Server {
   private final MemberParts parts;
   private final ServerMetrics metrics;
   private final KernelFactory opening;
+  private final AutoRepair repair;
   private final ClientService clients;
   private final RequestTracer tracer;
   private final StartedParts started;
@@ -84,6 +87,7 @@ public final class Server {
       MemberParts parts,
       ServerMetrics metrics,
       KernelFactory opening,
+      AutoRepair repair,
       ClientService clients,
       RequestTracer tracer,
       StartedParts started,
@@ -97,6 +101,7 @@ public final class Server {
     this.parts = parts;
     this.metrics = metrics;
     this.opening = opening;
+    this.repair = repair;
     this.clients = clients;
     this.started = started;
     this.tracer = tracer;
@@ -138,7 +143,13 @@ public final class Server {
       throw e;
     }
     // Log first, because stopping may also fail and terminate the process.
-    if (startsAgainAfter(failure)) {
+    if (repair.isFetched()) {
+      log.info(failure.getMessage());
+    } else if (repair.repairsAtNextStart(failure)) {
+      log.error(
+          "the storage engine is damaged; starting again to rebuild it",
+          field("error", failure.getMessage()));
+    } else if (startsAgainAfter(failure)) {
       log.warn(
           "this member has lost its log, and starts again to rejoin its cluster",
           field("error", failure.finding()));
@@ -152,9 +163,11 @@ public final class Server {
 
   /** Whether a new server can repair the cause of this server's failed start. */
   boolean startsAgainAfter(StartException failure) {
-    return failure.isLogLost()
-        && rejoin.isEnabled()
-        && !(parts.chosen(Choice.CONSENSUS).plugin() instanceof SharedLogPlugin);
+    return repair.isFetched()
+        || repair.repairsAtNextStart(failure)
+        || (failure.isLogLost()
+            && rejoin.isEnabled()
+            && !(parts.chosen(Choice.CONSENSUS).plugin() instanceof SharedLogPlugin));
   }
 
   /** Passes on what the failed start of the previous server has found. Call it before the start. */
@@ -162,6 +175,11 @@ public final class Server {
     if (failure.isLogLost()) {
       rejoin.replaceMember(failure);
     }
+  }
+
+  /** Lets the process restart itself for a repair, until {@code stopRequested} completes. */
+  void allowRestart(CompletableFuture<?> stopRequested) {
+    exit.restartWhile(() -> !stopRequested.isDone());
   }
 
   /**
@@ -260,12 +278,20 @@ public final class Server {
         backend.descriptor().offers(StorageBackend.DURABLE)
             ? MemoryPlan.of(heapBytes, config.memoryBytes())
             : MemoryPlan.withDataOnHeap(heapBytes, config.memoryBytes());
-    Kernel kernel = opening.open(backend, plan, descriptors);
+    EngineDirectories engines = opening.engines(backend, plan, descriptors);
+    if (repair.isDue(engines, parts.consensus(), consensus.stoppedMember())) {
+      if (repair.fetch(opening.rebuildParts(engines), network, self, started, stopRequested)) {
+        throw new StartException("the storage engine has been replaced; starting again to use it");
+      }
+      return List.of();
+    }
+    Kernel kernel = opening.open(engines, plan);
     opened = kernel;
     exit.handOverWith(() -> handOver(kernel));
     StoreFutures.relay(kernel.departed(), departed);
     started.add("consensus and state machine", kernel::stop);
     archiving.ifPresent(archive -> archive.attach(kernel, started));
+    repair.attach(kernel, parts.all(PluginRegistry.class).getFirst());
     CompletableFuture<Void> announced =
         (consensus instanceof SharedLogPlugin ? register(kernel) : resume(kernel))
             .toCompletableFuture();
@@ -287,6 +313,7 @@ public final class Server {
     if (config.cluster().comparesAtStart() && self.boot() > 1) {
       requireEqualData(kernel, self);
     }
+    repair.finish(kernel);
     List<InetSocketAddress> bound = clients.serve(kernel, started);
     started.add("leadership", () -> handOver(kernel));
     return bound;

@@ -3,34 +3,45 @@ package io.cairn.distribution;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.distribution.process.ProcessRestart;
 import io.cairn.environment.HaltingExit;
+import io.cairn.kernel.repair.EngineRebuild;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageException;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Terminates the process at once, except after a failure of the storage engine. The log is intact
  * in that case, so a leader first transfers leadership, and clients need not wait for an election.
+ * If the engine is damaged and can be rebuilt, the process then restarts itself.
  */
 @ThreadSafe
 @Singleton
 final class StorageFailureExit implements ProcessExit {
   private final EventLog log;
   private final ProcessExit halt;
+  private final Predicate<Throwable> repairsAtNextStart;
 
   // Written by the server when its store is open, read by a lane that fails.
   private volatile @Nullable Runnable handOver;
 
+  // Written before the server starts, read by a lane that fails.
+  private volatile BooleanSupplier mayRestart = () -> false;
+
   @Inject
-  StorageFailureExit(EventLog log) {
-    this(log, new HaltingExit(log));
+  StorageFailureExit(EventLog log, AutoRepair repair) {
+    this(log, new HaltingExit(log), repair::repairsAtNextStart);
   }
 
-  StorageFailureExit(EventLog log, ProcessExit halt) {
+  StorageFailureExit(EventLog log, ProcessExit halt, Predicate<Throwable> repairsAtNextStart) {
+    this.repairsAtNextStart = repairsAtNextStart;
     this.log = log;
     this.halt = halt;
   }
@@ -43,16 +54,39 @@ final class StorageFailureExit implements ProcessExit {
     handOver = bounded;
   }
 
+  /** Lets the process restart itself for a rebuild of the engine while {@code allowed} holds. */
+  void restartWhile(BooleanSupplier allowed) {
+    mayRestart = allowed;
+  }
+
   @Override
   public Error fail(String what, Throwable cause) {
-    if (!(cause instanceof StorageException failure)) {
+    StorageException failure =
+        cause instanceof StorageException direct
+            ? direct
+            : EngineRebuild.findDamage(cause).orElse(null);
+    if (failure == null) {
       throw halt.fail(what, cause);
     }
-    String message = "the storage engine failed, so this member stops: " + remedy(failure);
+    String message =
+        "the storage engine failed, so this member stops: "
+            + (repairsAtNextStart.test(failure)
+                ? "its data is damaged, and the next start rebuilds it from the cluster"
+                : remedy(failure));
     log.error(message, field("error", failure.toString()));
     Runnable first = handOver;
     if (first != null) {
       first.run();
+    }
+    // Another lane may have reported the damage that caused this failure in the meantime.
+    if (repairsAtNextStart.test(failure) && mayRestart.getAsBoolean()) {
+      log.info("restarting the process to rebuild the storage engine");
+      try {
+        ProcessRestart.run();
+      } catch (IOException e) {
+        log.error(
+            "cannot restart the process; start the member again", field("error", e.toString()));
+      }
     }
     throw halt.fail(message, cause);
   }

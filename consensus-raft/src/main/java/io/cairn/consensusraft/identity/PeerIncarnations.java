@@ -229,7 +229,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
    * when this member is started again, and repeated restarts would raise the restart count to the
    * count that the peer saw. This method therefore records a count that no directory can reach.
    */
-  void disown(long self, long incarnation) {
+  public void disown(long self, long incarnation) {
     met(self, incarnation, DISOWNED);
     save();
   }

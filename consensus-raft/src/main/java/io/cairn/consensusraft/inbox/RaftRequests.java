@@ -27,6 +27,9 @@ public sealed interface RaftRequests {
   /** A request to transfer leadership to a member. */
   record Transfer(long to, CompletableFuture<Void> future) implements RaftRequests {}
 
+  /** A member that has lost its state asks for a snapshot. */
+  record SnapshotWanted(long member) implements RaftRequests {}
+
   /** A request to stop. */
   record Stop(CompletableFuture<Void> future) implements RaftRequests {}
 

@@ -24,6 +24,7 @@ import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,14 +117,7 @@ public final class LogOpening {
     try {
       RecoveredLog log = wal.recovered();
       report(log, events);
-      if (log.lastIndex() < committed) {
-        throw ConsensusException.logLost(
-            ("the log ends at entry %d, but entry %d was committed before this start, "
-                    + "so the end of the log is missing; restore the whole data directory, or "
-                    + "remove this member and add it again, which --auto-rejoin does")
-                .formatted(log.lastIndex(), committed),
-            null);
-      }
+      requireCommitted(log, committed);
       if (log.lastIndex() == 0 && applied.index() == 0 && !options.bootstrap().isEmpty()) {
         return new Opened(wal, found(wal, options));
       }
@@ -146,6 +140,17 @@ public final class LogOpening {
     } catch (IOException | ConsensusException e) {
       wal.close();
       throw e;
+    }
+  }
+
+  static void requireCommitted(RecoveredLog log, long committed) {
+    if (log.lastIndex() < committed) {
+      throw ConsensusException.logLost(
+          ("the log ends at entry %d, but entry %d was committed before this start, "
+                  + "so the end of the log is missing; restore the whole data directory, or "
+                  + "remove this member and add it again, which --auto-rejoin does")
+              .formatted(log.lastIndex(), committed),
+          null);
     }
   }
 
@@ -184,12 +189,16 @@ public final class LogOpening {
 
   private static void check(Wal wal, RecoveredLog log, AppliedPoint applied) throws IOException {
     if (applied.index() < log.cutIndex()) {
-      throw mismatch(
-          "the storage ends at entry "
-              + applied.index()
-              + ", but the log begins after entry "
-              + log.cutIndex()
-              + ": the storage has lost entries that it had confirmed as durable");
+      String found =
+          "the storage ends at entry %d, but the log begins after entry %d"
+              .formatted(applied.index(), log.cutIndex());
+      throw new ConsensusException(
+          ConsensusException.Kind.LOG,
+          "the log does not match the storage: "
+              + found
+              + ": the storage has lost entries that it had confirmed as durable;"
+              + " restore both from the same point in time, or remove this member and add it again",
+          new StorageException.Damaged(found));
     }
     if (applied.index() > log.lastIndex()) {
       throw mismatch(

@@ -34,6 +34,11 @@ public final class TransferReports implements SnapshotOutcomes {
   }
 
   @Override
+  public void wanted(long member) {
+    inbox.report(new RaftRequests.SnapshotWanted(member));
+  }
+
+  @Override
   public SnapshotPoint describe(AppliedPoint point) {
     return new SnapshotPoint(
         point.index(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.CoreObserver;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Settings;
@@ -14,6 +15,7 @@ import io.cairn.consensusraft.inbox.PeerMessageReceiver;
 import io.cairn.consensusraft.inbox.Peers;
 import io.cairn.consensusraft.inbox.RaftRequests;
 import io.cairn.consensusraft.log.CommittedRun;
+import io.cairn.consensusraft.log.FetchLog;
 import io.cairn.consensusraft.log.LogOpening;
 import io.cairn.consensusraft.log.LogPipeline;
 import io.cairn.consensusraft.log.LogWork;
@@ -31,6 +33,7 @@ import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
@@ -48,9 +51,11 @@ import io.cairn.spi.store.Bytes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Consensus by Raft. */
@@ -94,6 +99,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   // Written once by start(); until then no snapshot is received.
   private volatile @Nullable SnapshotTransfers states;
+
+  // Written once by fetchSnapshot(), read by the thread that stops the member.
+  private volatile boolean isFetching;
 
   /** Creates a member without starting it. */
   @Inject
@@ -214,10 +222,10 @@ public final class RaftConsensus implements Consensus, MetricSource {
         new SnapshotTransfers(
             new SnapshotTransfers.Member(
                 options.memberId(), options.incarnation(), options.snapshotBytesPerSecondMax()),
-            machine,
+            machine::sendSnapshot,
+            machine::receiveSnapshot,
             new TransferReports(inbox, membership),
-            new SnapshotTransfers.Surroundings(
-                network, scheduler, time, rng.split("snapshot"), events, transferMetrics));
+            transferSurroundings());
     states = exchange;
     RaftCore core = RaftCore.start(opened.recovered(), settings(), rng.split("raft"));
     long electionNanos = options.electionMillis() * NANOS_PER_MILLI;
@@ -263,20 +271,57 @@ public final class RaftConsensus implements Consensus, MetricSource {
                 options.requestTimeoutMillis() * NANOS_PER_MILLI,
                 electionNanos,
                 sizes.kept()));
-    evidence =
-        records
-            .begin(
-                new PeerIncarnations.Run(options.boot(), rng.split("run").next() | 1),
-                lastIndexOf(opened),
-                Math.min(opened.recovered().hardState().commit(), lastIndexOf(opened)))
-            .encode();
-    peerMessageReceiver.begin(records);
+    meetPeers(records, lastIndexOf(opened), opened.recovered().hardState().commit());
     // This runs on the calling thread, before the lane starts, so that all committed entries are
     // applied when start returns.
     started.begin();
     loop = started;
     inbox.drained(Inbox.WakeUpPolicy.NONE);
     scheduleTick(started);
+  }
+
+  @Override
+  public boolean fetchesSnapshots() {
+    return true;
+  }
+
+  @Override
+  public CompletionStage<Void> fetchSnapshot(Supplier<SnapshotSink> sinks) {
+    PeerIncarnations records = openRecords();
+    checkOwnDirectory(records);
+    FetchLog opened =
+        FetchLog.open(
+            options,
+            sizes.wal(),
+            disk,
+            scheduler.lane("wal-segments"),
+            events,
+            records.committed());
+    // Without a state, the log has the only record of the directories that members are bound to.
+    records.know(Objects.requireNonNullElse(opened.found().configuration(), Configuration.EMPTY));
+    SnapshotFetch fetch =
+        new SnapshotFetch(
+            options,
+            sinks,
+            new SnapshotFetch.Parts(inbox, peerMessageReceiver, records, opened, raftLane, exit),
+            transferSurroundings());
+    states = fetch.exchange();
+    isFetching = true;
+    meetPeers(records, opened.found().lastIndex(), opened.found().hardState().commit());
+    return fetch.begin();
+  }
+
+  /** Records this run, presents its evidence to peers, and accepts their messages. */
+  private void meetPeers(PeerIncarnations records, long lastIndex, long commit) {
+    PeerIncarnations.Run run =
+        new PeerIncarnations.Run(options.boot(), rng.split("run").next() | 1);
+    evidence = records.begin(run, lastIndex, Math.min(commit, lastIndex)).encode();
+    peerMessageReceiver.begin(records);
+  }
+
+  private SnapshotTransfers.Surroundings transferSurroundings() {
+    return new SnapshotTransfers.Surroundings(
+        network, scheduler, time, rng.split("snapshot"), events, transferMetrics);
   }
 
   @Override
@@ -344,7 +389,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   /** Begins to stop; all calls return the same future. */
   CompletableFuture<Void> beginStop() {
-    if (inbox.close(new RaftRequests.Stop(ended)) && loop == null) {
+    if (inbox.close(new RaftRequests.Stop(ended)) && loop == null && !isFetching) {
       ended.complete(null);
     }
     return ended;

@@ -332,6 +332,12 @@ final class RaftLoop {
           inputs.add(new Input.Transfer(successor));
         }
       }
+      case RaftRequests.SnapshotWanted(long member) -> {
+        if (!closing && core.role().ready() && core.configuration().find(member) != null) {
+          compactor.pin(member);
+          exchange.send(member, core.role().term());
+        }
+      }
       case RaftRequests.WorkDone _ -> logPipeline.done();
       case RaftRequests.Outcome outcome -> {
         logPipeline.done();

@@ -20,6 +20,12 @@ public interface SnapshotOutcomes {
    */
   void arrived(ReceivedSnapshot receivedSnapshot);
 
+  /** Called when {@code member} has asked for a snapshot. */
+  default void wanted(long member) {}
+
+  /** Called when {@code member} has responded to {@link SnapshotTransfers#request}. */
+  default void noted(long member) {}
+
   /** The snapshot's metadata for a state at that point. */
   SnapshotPoint describe(AppliedPoint point);
 }

@@ -7,11 +7,11 @@ import io.cairn.consensusraft.wire.SnapshotCodec.Frame;
 import io.cairn.consensusraft.wire.SnapshotMessage;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.SnapshotSink;
-import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Bytes;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ final class SnapshotReceiver {
   private static final long IDLE_NANOS = 60_000_000_000L;
 
   private final SnapshotMessenger snapshotMessenger;
-  private final StateMachine machine;
+  private final Supplier<SnapshotSink> sinks;
   private final SnapshotOutcomes outcomes;
   private final TimeSource time;
   private final EventLog events;
@@ -34,11 +34,11 @@ final class SnapshotReceiver {
 
   SnapshotReceiver(
       SnapshotMessenger snapshotMessenger,
-      StateMachine machine,
+      Supplier<SnapshotSink> sinks,
       SnapshotOutcomes outcomes,
       SnapshotTransfers.Surroundings surroundings) {
     this.snapshotMessenger = snapshotMessenger;
-    this.machine = machine;
+    this.sinks = sinks;
     this.outcomes = outcomes;
     this.time = surroundings.time();
     this.events = surroundings.events();
@@ -64,7 +64,7 @@ final class SnapshotReceiver {
     SnapshotSink sink;
     Bytes resumeFrom;
     try {
-      sink = machine.receiveSnapshot();
+      sink = sinks.get();
       resumeFrom = sink.resumeFrom();
     } catch (RuntimeException e) {
       metrics.failed(frame.from());

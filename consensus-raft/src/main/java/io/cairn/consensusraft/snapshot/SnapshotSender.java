@@ -5,7 +5,6 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.consensusraft.wire.SnapshotMessage;
 import io.cairn.spi.consensus.SnapshotSource;
-import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.OnLane;
@@ -15,6 +14,7 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Bytes;
 import java.util.Iterator;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +51,7 @@ final class SnapshotSender {
   private static final long PAUSE_NANOS = SECOND;
 
   private final SnapshotMessenger snapshotMessenger;
-  private final StateMachine machine;
+  private final Function<Bytes, SnapshotSource> sources;
   private final SnapshotOutcomes outcomes;
   private final Scheduler scheduler;
   private final LazyLane lane;
@@ -70,13 +70,13 @@ final class SnapshotSender {
    */
   SnapshotSender(
       SnapshotMessenger snapshotMessenger,
-      StateMachine machine,
+      Function<Bytes, SnapshotSource> sources,
       SnapshotOutcomes outcomes,
       SnapshotTransfers.Surroundings surroundings,
       LazyLane lane,
       long bytesPerSecondMax) {
     this.snapshotMessenger = snapshotMessenger;
-    this.machine = machine;
+    this.sources = sources;
     this.outcomes = outcomes;
     this.scheduler = surroundings.scheduler();
     this.lane = lane;
@@ -115,7 +115,7 @@ final class SnapshotSender {
     }
     outgoingTransfer.lastNewsNanos = time.nanos();
     try {
-      outgoingTransfer.source = machine.sendSnapshot(ready.resumeFrom());
+      outgoingTransfer.source = sources.apply(ready.resumeFrom());
     } catch (RuntimeException e) {
       fail(outgoingTransfer, e);
       return;

@@ -7,7 +7,8 @@ import io.cairn.consensusraft.wire.MalformedException;
 import io.cairn.consensusraft.wire.SnapshotCodec;
 import io.cairn.consensusraft.wire.SnapshotCodec.Frame;
 import io.cairn.consensusraft.wire.SnapshotMessage;
-import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.consensus.SnapshotSink;
+import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Rng;
@@ -17,6 +18,8 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Both ends of snapshot transfers (C13). Public methods may be called from any thread and return at
@@ -39,6 +42,8 @@ public final class SnapshotTransfers {
   private final LazyLane lane;
   private final TimeSource time;
   private final EventLog events;
+  private final SnapshotOutcomes outcomes;
+  private final SnapshotMessenger snapshotMessenger;
 
   // All fields below belong to the lane.
   private final SnapshotSender sender;
@@ -68,18 +73,22 @@ public final class SnapshotTransfers {
 
   /** Creates an instance with no transfers in progress. */
   public SnapshotTransfers(
-      Member self, StateMachine machine, SnapshotOutcomes outcomes, Surroundings surroundings) {
+      Member self,
+      Function<Bytes, SnapshotSource> sources,
+      Supplier<SnapshotSink> sinks,
+      SnapshotOutcomes outcomes,
+      Surroundings surroundings) {
     this.self = self;
     this.scheduler = surroundings.scheduler;
     this.lane = new LazyLane(scheduler, "snapshot");
     this.time = surroundings.time;
     this.events = surroundings.events;
-    SnapshotMessenger snapshotMessenger =
-        new SnapshotMessenger(self.id, self.incarnation, surroundings.network);
+    this.outcomes = outcomes;
+    this.snapshotMessenger = new SnapshotMessenger(self.id, self.incarnation, surroundings.network);
     this.sender =
         new SnapshotSender(
-            snapshotMessenger, machine, outcomes, surroundings, lane, self.bytesPerSecondMax);
-    this.receiver = new SnapshotReceiver(snapshotMessenger, machine, outcomes, surroundings);
+            snapshotMessenger, sources, outcomes, surroundings, lane, self.bytesPerSecondMax);
+    this.receiver = new SnapshotReceiver(snapshotMessenger, sinks, outcomes, surroundings);
   }
 
   /** Sends a snapshot to a member, as the leader of {@code term}. */
@@ -90,6 +99,11 @@ public final class SnapshotTransfers {
         keepChecking();
       }
     });
+  }
+
+  /** Asks {@code leader} for a snapshot. It ignores the request if it is already sending one. */
+  public void request(long leader) {
+    snapshotMessenger.send(leader, new SnapshotMessage.Wanted(0));
   }
 
   /** Aborts outgoing transfers, because this member is no longer the leader. */
@@ -164,6 +178,11 @@ public final class SnapshotTransfers {
       return;
     }
     switch (frame.message()) {
+      case SnapshotMessage.Wanted wanted -> {
+        snapshotMessenger.send(from, new SnapshotMessage.Noted(wanted.transfer()));
+        outcomes.wanted(from);
+      }
+      case SnapshotMessage.Noted _ -> outcomes.noted(from);
       case SnapshotMessage.Begin begin -> {
         receiver.onBegin(frame, begin);
         keepChecking();

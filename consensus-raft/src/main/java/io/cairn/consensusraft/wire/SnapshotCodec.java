@@ -22,6 +22,8 @@ public final class SnapshotCodec {
   private static final int END = 5;
   private static final int DONE = 6;
   private static final int CANCELLED = 7;
+  private static final int WANTED = 8;
+  private static final int NOTED = 9;
 
   private static final int HEADER_BYTES_MAX = 128;
   private static final int MEMBER_BYTES = 17;
@@ -44,6 +46,8 @@ public final class SnapshotCodec {
     out.writeLong(frame.incarnation());
     SnapshotMessage message = frame.message();
     switch (message) {
+      case SnapshotMessage.Wanted _ -> head(out, WANTED, message);
+      case SnapshotMessage.Noted _ -> head(out, NOTED, message);
       case SnapshotMessage.Begin begin -> {
         head(out, BEGIN, message);
         out.writeVarint(begin.term());
@@ -104,6 +108,8 @@ public final class SnapshotCodec {
           case END -> new SnapshotMessage.End(transfer, in.readVarint(), readPoint(in));
           case DONE -> new SnapshotMessage.Done(transfer, in.readVarint());
           case CANCELLED -> new SnapshotMessage.Cancelled(transfer, in.readBytes().toUtf8());
+          case WANTED -> new SnapshotMessage.Wanted(transfer);
+          case NOTED -> new SnapshotMessage.Noted(transfer);
           default -> throw new MalformedException("unknown snapshot message type " + code);
         };
     in.expectEnd();

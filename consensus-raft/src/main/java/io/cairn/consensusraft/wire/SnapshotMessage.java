@@ -12,6 +12,12 @@ public sealed interface SnapshotMessage {
   /** The number of its transfer. */
   long transfer();
 
+  /** A member that has lost its state asks the leader for a snapshot. */
+  record Wanted(long transfer) implements SnapshotMessage {}
+
+  /** The response to {@link Wanted}. It only shows that the leader's release knows the request. */
+  record Noted(long transfer) implements SnapshotMessage {}
+
   /** The leader of {@code term} wants to send a snapshot. */
   record Begin(long transfer, long term) implements SnapshotMessage {}
 

@@ -36,7 +36,7 @@ final class SnapshotSenderTest {
   private final SnapshotSender sender =
       new SnapshotSender(
           new SnapshotMessenger(1, 1, network),
-          state,
+          state::sendSnapshot,
           new Outcomes(),
           new SnapshotTransfers.Surroundings(
               network, world, world, new OneNumber(), new SilentLog(), new TransferMetrics()),

@@ -30,7 +30,8 @@ import java.util.function.LongSupplier;
  * </table>
  *
  * <p>Engines with a smaller number than the engine in use are obsolete and are removed, as are the
- * remains of an {@link EngineSwap} that was not completed.
+ * remains of an {@link EngineSwap} that was not completed. An obsolete engine that is marked as
+ * damaged is left to {@link DamageMarks}.
  *
  * <p><b>Threads.</b> {@link #open} at start; then as {@link EngineHome} says. The apply lane and
  * the snapshot lane take turns: a switch follows a completion, and the next transfer follows a
@@ -75,6 +76,12 @@ public final class EngineDirectories implements EngineHome {
    * @throws IllegalStateException if {@code CURRENT} is damaged
    */
   public StorageEngine open() throws IOException {
+    prepare();
+    return opener.open(listing.make(current));
+  }
+
+  /** Does the work of {@link #open} except for opening the engine. It may be repeated. */
+  public void prepare() throws IOException {
     current = listing.readCurrent().number();
     listing.discardMigrated(current);
     long complete = findComplete();
@@ -84,7 +91,7 @@ public final class EngineDirectories implements EngineHome {
       listing.removeDirectory(complete);
     }
     for (long number : listing.list(DIRECTORY)) {
-      if (number < current) {
+      if (number < current && !disk.exists(directory(number) + EngineListing.DAMAGED)) {
         listing.removeDirectory(number);
       }
     }
@@ -97,7 +104,6 @@ public final class EngineDirectories implements EngineHome {
             .filter(number -> number > current)
             .findFirst()
             .orElse(NONE);
-    return opener.open(listing.make(current));
   }
 
   /** The directory of the engine in use. */

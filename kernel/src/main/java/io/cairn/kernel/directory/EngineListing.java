@@ -17,6 +17,9 @@ final class EngineListing {
   /** The suffix of the file that marks a directory of a backend other than the member's. */
   static final String MIGRATING = ".migrating";
 
+  /** The suffix of the file that marks an engine as damaged. */
+  static final String DAMAGED = ".damaged";
+
   /** The suffix of the directory itself. */
   static final String DIRECTORY = "";
 

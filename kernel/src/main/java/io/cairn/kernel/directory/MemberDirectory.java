@@ -21,6 +21,7 @@ import java.util.zip.CRC32C;
  *   <tr><td>{@code engine-<n>}</td><td>a storage engine's files</td></tr>
  *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see {@link EngineDirectories}</td></tr>
  *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see {@link EngineSwap}</td></tr>
+ *   <tr><td>{@code engine-<n>.damaged}</td><td>marks an engine that must be rebuilt; see {@link DamageMarks}</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
  *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see {@link NewDirectory}</td></tr>
  * </table>

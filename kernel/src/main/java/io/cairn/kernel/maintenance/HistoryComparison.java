@@ -11,6 +11,7 @@ import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.peer.PeerResponse.CompactionHash;
+import io.cairn.kernel.repair.DamagedStorage;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;
@@ -28,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Every member hashes the history that a compaction frees. The leader requests the hash of the
  * last compaction from the other members, so the comparison reads no data of its own. If a majority
- * agrees, the members that differ are at fault.
+ * agrees, the members that differ are at fault, and are told to rebuild their engines.
  *
  * <p>An operator can also make all members read all their data for a comparison, periodically or
  * before a member serves clients.
@@ -50,6 +51,7 @@ public final class HistoryComparison {
   private final PeerCalls calls;
   private final MaintenanceFacade maintenance;
   private final CompactionHashes hashes;
+  private final DamagedStorage damage;
   private final Comparisons intervals;
 
   // Owned by the lane.
@@ -61,7 +63,9 @@ public final class HistoryComparison {
       ServiceContext context,
       MaintenanceFacade maintenance,
       MemberRegistry members,
-      PeerCalls calls) {
+      PeerCalls calls,
+      DamagedStorage damage) {
+    this.damage = damage;
     this.context = context;
     this.members = members;
     this.calls = calls;
@@ -183,14 +187,32 @@ public final class HistoryComparison {
         });
   }
 
-  /** The responding members whose data differs from this member's. */
+  /**
+   * The responding members whose data differs from this member's. The stage fails with {@link
+   * io.cairn.spi.storage.StorageException.Damaged} if a majority contradicts this member, and its
+   * engine can be rebuilt.
+   */
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
-        .thenApply(content ->
-            content.hashes().known().entrySet().stream()
-                .filter(each -> each.getValue() != content.own().hash())
-                .map(Map.Entry::getKey)
-                .toList());
+        .thenCompose(content -> {
+          Map<Long, Integer> known = content.hashes().known();
+          List<Long> differing =
+              known.entrySet().stream()
+                  .filter(each -> each.getValue() != content.own().hash())
+                  .map(Map.Entry::getKey)
+                  .toList();
+          if (!atFault(known, content.hashes().members()).contains(context.options().memberId())) {
+            return CompletableFuture.completedFuture(differing);
+          }
+          return damage
+              .canRebuild()
+              .thenApply(possible -> {
+                if (possible) {
+                  throw DamagedStorage.divergence(content.own().hashRevision());
+                }
+                return differing;
+              });
+        });
   }
 
   /** Responds with the hash of all data, once this member has applied that revision. */
@@ -260,19 +282,24 @@ public final class HistoryComparison {
 
   private void report(
       long revision, Map<Long, Integer> known, List<Long> atFault, boolean raisesAlarms) {
+    boolean isUnknown = atFault.equals(List.of(UNKNOWN_MEMBER));
     Map<String, String> shown = new TreeMap<>();
     known.forEach(
         (member, hash) -> shown.put(Long.toHexString(member), Integer.toUnsignedString(hash)));
     context
         .log()
         .error(
-            "members have different data; compare them with 'etcdctl endpoint hashkv', then"
-                + " remove the one at fault and add it again with an empty directory",
+            isUnknown
+                ? "members have different data, and no majority agrees, so none is rebuilt; compare"
+                    + " them with 'etcdctl endpoint hashkv', decide which data to keep, and"
+                    + " replace the other members"
+                : "members have different data; those at fault rebuild their storage engine. If one"
+                    + " does not, remove it and add it again with an empty directory",
             field("revision", revision),
             field("hashes", shown.toString()),
             field(
                 "members-at-fault",
-                atFault.equals(List.of(UNKNOWN_MEMBER))
+                isUnknown
                     ? "unknown"
                     : atFault.stream().map(Long::toHexString).toList().toString()));
     if (raisesAlarms) {
@@ -284,6 +311,14 @@ public final class HistoryComparison {
                 .propose(
                     new Command.AlarmCommand(
                         Alarm.Action.ACTIVATE, new Alarm(member, Alarm.Kind.CORRUPT)));
+      }
+    }
+    for (long member : isUnknown ? List.<Long>of() : atFault) {
+      if (member == context.options().memberId()) {
+        damage.contradicted(revision);
+      } else {
+        // If this fails, the next comparison that shows the difference repeats it.
+        var _ = calls.ask(member, new PeerRequest.Contradicted(revision), RESPONSE_NANOS_MAX);
       }
     }
   }

@@ -138,6 +138,7 @@ public final class LeaderForwarder {
           PeerResponse.TimeToLive _,
           PeerResponse.Promoted _,
           PeerResponse.CompactionHash _,
+          PeerResponse.Sound _,
           PeerResponse.MemoryLimits _ ->
           StoreFutures.relay(result(peerResponse, work), result);
     }

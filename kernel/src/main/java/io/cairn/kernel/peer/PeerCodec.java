@@ -29,6 +29,8 @@ final class PeerCodec {
   private static final byte CONTENT_HASH = 7;
   private static final byte TRACE = 8;
   private static final byte MEMORY_LIMITS = 9;
+  private static final byte SOUNDNESS = 20;
+  private static final byte CONTRADICTED = 21;
   private static final int HEAD_BYTES = 2;
 
   /** The final refusals, by their number on the wire. */
@@ -49,6 +51,8 @@ final class PeerCodec {
       case PeerRequest.Promote(long member) -> message(PROMOTE, member);
       case PeerRequest.CompactionHash(long revision) -> message(COMPACTION_HASH, revision);
       case PeerRequest.ContentHash(long revision) -> message(CONTENT_HASH, revision);
+      case PeerRequest.Soundness() -> message(SOUNDNESS);
+      case PeerRequest.Contradicted(long revision) -> message(CONTRADICTED, revision);
       case PeerRequest.MemoryLimits() -> message(MEMORY_LIMITS);
       case PeerRequest.Trace(long requestId, String context) -> trace(requestId, context);
     };
@@ -66,6 +70,8 @@ final class PeerCodec {
         case COMPACTION_HASH -> new PeerRequest.CompactionHash(in.getLong());
         case CONTENT_HASH -> new PeerRequest.ContentHash(in.getLong());
         case MEMORY_LIMITS -> new PeerRequest.MemoryLimits();
+        case SOUNDNESS -> new PeerRequest.Soundness();
+        case CONTRADICTED -> new PeerRequest.Contradicted(in.getLong());
         case TRACE -> new PeerRequest.Trace(in.getLong(), US_ASCII.decode(in).toString());
         default -> throw new IllegalArgumentException("unknown request type " + kind);
       };
@@ -88,6 +94,7 @@ final class PeerCodec {
         int number = REFUSALS.indexOf(reason);
         yield number < 0 ? message(NOT_NOW) : message(REFUSED, number);
       }
+      case PeerResponse.Sound() -> message(SOUNDNESS);
       case PeerResponse.NotNow() -> message(NOT_NOW);
     };
   }
@@ -105,6 +112,7 @@ final class PeerCodec {
         case COMPACTION_HASH -> new PeerResponse.CompactionHash((int) in.getLong(), in.getLong());
         case MEMORY_LIMITS -> new PeerResponse.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
+        case SOUNDNESS -> new PeerResponse.Sound();
         case NOT_NOW -> new PeerResponse.NotNow();
         default -> throw new IllegalArgumentException("unknown response type " + kind);
       };

@@ -22,6 +22,12 @@ public sealed interface PeerRequest {
   /** Requests the hash of all data at {@code revision}. */
   record ContentHash(long revision) implements PeerRequest {}
 
+  /** Asks whether the member knows of no damage in its storage engine. */
+  record Soundness() implements PeerRequest {}
+
+  /** Tells the member that a majority has other data at {@code revision}. */
+  record Contradicted(long revision) implements PeerRequest {}
+
   /** Requests the limits on what the member keeps in memory. */
   record MemoryLimits() implements PeerRequest {}
 

@@ -49,6 +49,9 @@ public sealed interface PeerResponse {
    */
   record MemoryLimits(long indexBytes, long leases) implements PeerResponse {}
 
+  /** The member knows of no damage in its storage engine. */
+  record Sound() implements PeerResponse {}
+
   /** A final refusal; another attempt would have the same result. */
   record Refused(Reason reason) implements PeerResponse {}
 

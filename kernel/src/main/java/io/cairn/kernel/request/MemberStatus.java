@@ -33,6 +33,7 @@ public final class MemberStatus {
   private volatile Leadership leadership = Leadership.NONE;
   private volatile boolean learner;
   private volatile boolean learnerServesReads;
+  private volatile boolean isWithdrawn;
   private final LongAdder leaderChanges = new LongAdder();
 
   /** A member that knows no leader yet. */
@@ -90,7 +91,15 @@ public final class MemberStatus {
    * only this check.
    */
   public @Nullable Reason rejectionWithoutLeader(Caller caller) {
+    if (isWithdrawn) {
+      return new Reason.Stopped();
+    }
     return caller.requireLeader() && leadership.leader() == 0 ? new Reason.NoLeader() : null;
+  }
+
+  /** Refuses all further requests, because this member's data is wrong; any thread. */
+  public void withdraw() {
+    isWithdrawn = true;
   }
 
   /** Adds a listener, which is first called at the next change. */

@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  * Sends snapshots of this member's state, and receives those of others into the {@link NextEngine}.
  */
 @OnLane("snapshot")
-public final class EngineSnapshots implements Snapshots, AutoCloseable {
+public final class EngineSnapshots implements Snapshots, Destination, AutoCloseable {
   private final long cluster;
   private final long self;
   private final StatePublisher statePublisher;
@@ -41,6 +41,9 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
   private final Consumer<StorageException.Damaged> whenDamaged;
 
   private final NextEngine next;
+
+  // Set once by the lane that finds damage, read by the lanes that send.
+  private volatile boolean isDistrusted;
 
   // Guarded by this: the running transfers to other members.
   private final Set<OutgoingSnapshot> sending = new LinkedHashSet<>();
@@ -88,6 +91,9 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
 
   /** Starts to send with a given part size, so that tests can use small parts. */
   SnapshotSource send(Bytes resumeFrom, int partBytes) {
+    if (isDistrusted) {
+      throw new IllegalStateException("the storage engine of this member has to be rebuilt");
+    }
     OutgoingSnapshot source =
         new OutgoingSnapshot(
             statePublisher.state().store(),
@@ -106,7 +112,13 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
   @Override
   public SnapshotSink receive(ReplicatedState machine) {
     NextEngine.Opened opened = next.begin();
-    return new IncomingSnapshot(this, machine, opened.engine(), opened.progress());
+    return new IncomingSnapshot(
+        this, received -> install(machine, received), opened.engine(), opened.progress());
+  }
+
+  /** Refuses to send further snapshots, because the member's state is wrong; any thread. */
+  public void distrust() {
+    isDistrusted = true;
   }
 
   /** Whether a snapshot is being received; any thread. */
@@ -125,32 +137,35 @@ public final class EngineSnapshots implements Snapshots, AutoCloseable {
     next.close();
   }
 
-  EngineHome home() {
+  @Override
+  public EngineHome home() {
     return home;
   }
 
-  /** An empty index with the limit of the one in use. */
-  KeyIndex newIndex() {
+  @Override
+  public KeyIndex newIndex() {
     return new KeyIndex(statePublisher.state().store().index().limitBytes());
   }
 
-  long cluster() {
+  @Override
+  public long cluster() {
     return cluster;
   }
 
-  /** Discards an engine whose content cannot be used, and returns an empty engine. */
-  StorageEngine openAnew(StorageEngine engine) {
+  @Override
+  public StorageEngine openAnew(StorageEngine engine) {
     return next.openAnew(engine);
   }
 
-  /** Called when an incoming transfer has ended without being installed. */
-  void abandon(StorageEngine engine, NextEngine.Remains remains) {
-    next.leave(engine, remains, statePublisher.state());
+  @Override
+  public void abandon(StorageEngine engine, NextEngine.Remains remains) {
+    next.leave(engine, remains);
+    next.published(statePublisher.state());
   }
 
   /** Replaces the member's state by a complete snapshot. */
   @OnLane("apply")
-  void install(ReplicatedState machine, ReceivedState received) {
+  private void install(ReplicatedState machine, ReceivedState received) {
     log.info(
         "applying snapshot",
         field("current-applied-index", statePublisher.state().appliedIndex()),

@@ -2,7 +2,6 @@
 package io.cairn.kernel.snapshot;
 
 import io.cairn.kernel.apply.ReceivedState;
-import io.cairn.kernel.apply.ReplicatedState;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.StoredNumbers;
@@ -21,6 +20,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +38,8 @@ final class IncomingSnapshot implements SnapshotSink {
   private static final long BARRIER_BYTES = 64 << 20;
   private static final int REMOVALS_MAX = 10_000;
 
-  private final EngineSnapshots transfers;
-  private final ReplicatedState machine;
+  private final Destination transfers;
+  private final Consumer<ReceivedState> installation;
 
   private StorageEngine engine;
   private ResumePoint progress;
@@ -67,12 +67,12 @@ final class IncomingSnapshot implements SnapshotSink {
 
   /** Continues in {@code engine}, whose content is that of {@code progress}. */
   IncomingSnapshot(
-      EngineSnapshots transfers,
-      ReplicatedState machine,
+      Destination transfers,
+      Consumer<ReceivedState> installation,
       StorageEngine engine,
       ResumePoint progress) {
     this.transfers = transfers;
-    this.machine = machine;
+    this.installation = installation;
     this.engine = engine;
     this.progress = progress;
   }
@@ -171,7 +171,7 @@ final class IncomingSnapshot implements SnapshotSink {
       throw new IllegalStateException("cannot install an incomplete snapshot");
     }
     installed = true;
-    transfers.install(machine, complete);
+    installation.accept(complete);
   }
 
   @Override

@@ -190,7 +190,7 @@ final class NextEngine {
   }
 
   /** Called when the transfer has ended without being installed. */
-  void leave(StorageEngine engine, Remains remains, State applied) {
+  void leave(StorageEngine engine, Remains remains) {
     try {
       switch (remains) {
         case KEPT -> {
@@ -218,7 +218,6 @@ final class NextEngine {
     } finally {
       release();
     }
-    published(applied);
   }
 
   /** Records that the received snapshot is in use. */

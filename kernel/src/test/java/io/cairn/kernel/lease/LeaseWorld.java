@@ -94,6 +94,8 @@ final class LeaseWorld implements Proposer, Consensus {
           case PeerRequest.Promote _,
               PeerRequest.CompactionHash _,
               PeerRequest.ContentHash _,
+              PeerRequest.Soundness _,
+              PeerRequest.Contradicted _,
               PeerRequest.MemoryLimits _,
               PeerRequest.Trace _ ->
               throw new AssertionError("this world has no members");

@@ -153,6 +153,16 @@ final class StoreOptions {
         .add("max-learners", SIGNED, "1", "Maximum number of learners.")
         .add("learner-serves-reads", BOOL, "false", "Serve reads and watches while a learner.")
         .add(
+            "auto-repair",
+            BOOL,
+            "true",
+            "Rebuild a damaged or diverged storage engine from the cluster.")
+        .add(
+            "scrub-period",
+            DURATION,
+            "1h",
+            "Time between passes that verify the storage engine; 0: off.")
+        .add(
             "repair-limit",
             UNSIGNED,
             "5",

@@ -150,7 +150,9 @@ public final class LogInvariants {
       if (!member.isDamaged()) {
         checkFound(recovered);
       }
-      if (durable.last() < recovered.applied() || durable.base() > recovered.applied()) {
+      if (durable.last() < recovered.applied()
+          || durable.base() > recovered.applied()
+          || conflictsWith(recovered)) {
         durable.reset(recovered.applied(), recovered.appliedTerm());
       } else {
         durable.cutOffAfter(recovered.applied());
@@ -166,6 +168,14 @@ public final class LogInvariants {
       commit = 0;
     }
 
+    /** Whether a rebuild has brought a state whose last entry differs from the durable one. */
+    private boolean conflictsWith(Recovered recovered) {
+      long index = recovered.applied();
+      return index > durable.base()
+          && index <= durable.last()
+          && durable.term(index) != recovered.appliedTerm();
+    }
+
     /** I4 and I14: durable entries are recovered, unless other entries have replaced them. */
     private void checkFound(Recovered recovered) {
       HardState found = recovered.hardState();
@@ -179,7 +189,8 @@ public final class LogInvariants {
               || found.vote() == durableState.vote(),
           "I14",
           () -> member + " has forgotten its vote in " + durableState + ", it found " + found);
-      long upTo = durable.last();
+      // Entries after one that conflicts with a committed entry can never be committed.
+      long upTo = conflictsWith(recovered) ? recovered.applied() : durable.last();
       for (Persist persist : pending) {
         if (persist.snapshot() != null) {
           upTo = Math.min(upTo, persist.snapshot().index());

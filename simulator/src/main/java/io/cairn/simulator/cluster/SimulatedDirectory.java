@@ -14,7 +14,10 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.virtualtime.EventQueue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,10 @@ final class SimulatedDirectory {
   private Engines engines;
 
   private @Nullable Copy copy;
+
+  /** The engines that the running process has opened, by directory. */
+  private final Map<String, StorageEngine> open = new TreeMap<>();
+
   private boolean damaged;
   private boolean wiped;
   private boolean rolledBack;
@@ -93,7 +100,9 @@ final class SimulatedDirectory {
     } catch (IOException e) {
       throw new StorageException.Failed("cannot create an engine in '" + folder + "'", e);
     }
-    return engines.open(folder);
+    StorageEngine opened = engines.open(folder);
+    open.put(folder, opened);
+    return opened;
   }
 
   /**
@@ -108,7 +117,18 @@ final class SimulatedDirectory {
     } else {
       disk.processDied();
     }
+    open.clear();
     return engines.processDied(rng);
+  }
+
+  /** The engine that the running process has opened in a directory, without any observer. */
+  StorageEngine openedEngine(String directory) {
+    return Objects.requireNonNull(open.get(directory));
+  }
+
+  /** Empties the engine in a directory. No process may be running. */
+  void deleteEngine(String directory) {
+    engines.clear(directory);
   }
 
   /**

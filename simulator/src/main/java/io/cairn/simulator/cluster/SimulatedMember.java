@@ -42,6 +42,7 @@ public final class SimulatedMember {
   private final ImpendingPowerCut powerCut;
   private final LogInvariants.Watched log;
   private final StatusObserver statusObserver;
+  private final SimulatedRebuild rebuild;
 
   /** The location of the consensus log, if the engine reports it. */
   private List<KnownLog> knownLog = List.of();
@@ -70,6 +71,7 @@ public final class SimulatedMember {
     this.directory = new SimulatedDirectory(name, queue, cluster.storageOf(id), rng.split("disk"));
     this.powerCut = new ImpendingPowerCut(queue, name, disk());
     this.log = cluster.logs().watch(this);
+    this.rebuild = new SimulatedRebuild(cluster, this, directory, rng.split("rebuild"));
     this.statusObserver = new StatusObserver(cluster, this);
     disk().syncsAreInvisibleWhile(() -> life != null && life.isInvisible());
   }
@@ -236,6 +238,37 @@ public final class SimulatedMember {
     return directory.isDamaged();
   }
 
+  /**
+   * Flips a bit in a record of the engine, or deletes the engine if the member is down.
+   *
+   * @return whether there was something to damage, and the member can rebuild its engine
+   */
+  public boolean spoil(int perMille) {
+    if (!isUp()) {
+      clearAway();
+    }
+    return rebuild.spoil(perMille);
+  }
+
+  /** Whether the engine was damaged, and may still need a rebuild. */
+  public boolean isSpoiled() {
+    return rebuild.isSpoiled();
+  }
+
+  /** Whether the running member's engine is damaged. */
+  public boolean awaitsRebuild() {
+    return rebuild.isDue();
+  }
+
+  SimulatedRebuild rebuild() {
+    return rebuild;
+  }
+
+  /** Whether {@code process} is the member's latest process, and has not been cleared away. */
+  boolean runs(MemberLife process) {
+    return life == process;
+  }
+
   /** Allows the member to exit because of a disk error from now on. */
   public void mayFail() {
     mayFail = true;
@@ -272,12 +305,16 @@ public final class SimulatedMember {
               rng,
               boots);
       SimulatedServer server = SimulatedServer.open(cluster, this, directory, started, start);
+      if (server == null) {
+        return;
+      }
       knownLog = server.log();
       consensus = server.consensus();
       Kernel opened = server.kernel();
       kernel = opened;
       cluster.invariants().recovered(this, opened.published().state());
-      var _ = opened.start();
+      rebuild.opened(opened);
+      rebuild.started(opened, opened.start());
       opened.departed().thenRun(() -> departed(started));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -332,6 +369,7 @@ public final class SimulatedMember {
     disk().health(SimulatedDisk.Health.GOOD);
     disk().room(-1);
     powerCut.callOff();
+    rebuild.endFaults();
     machine(MemberLife.Machine.HEALTHY);
     if (isUp() && life().isPaused()) {
       crash(false);
@@ -386,6 +424,9 @@ public final class SimulatedMember {
   private void ended(ExitReason reason) {
     if (reason.cause() instanceof InvariantFailure failure) {
       cluster.found(failure);
+      return;
+    }
+    if (rebuild.handles(life(), reason.cause())) {
       return;
     }
     refused = hasForgotten() && reason.hasDetectedLoss();

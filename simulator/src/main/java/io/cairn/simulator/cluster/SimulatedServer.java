@@ -23,6 +23,7 @@ import io.cairn.spi.tracing.RequestTracer;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of one process, assembled as in a server, with observers between them.
@@ -62,8 +63,11 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
    */
   record Start(MemberIdentity identity, List<Member> joined, Rng dice, long number) {}
 
-  /** Recovers the state from the directory, without starting consensus. */
-  static SimulatedServer open(
+  /**
+   * Recovers the state from the directory, without starting consensus. Returns null if the process
+   * rebuilds its engine instead.
+   */
+  static @Nullable SimulatedServer open(
       SimulatedCluster cluster,
       SimulatedMember member,
       SimulatedDirectory directory,
@@ -90,6 +94,9 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
             directory.disk(),
             folder -> new AuditedEngine(directory.openEngine(folder), member, cluster.invariants()),
             () -> truncatedIndex(engine, log));
+    if (member.rebuild().fetches(life, folders, engine, network)) {
+      return null;
+    }
     StorageEngine storage = folders.open();
     Consensus observed = new ObservedConsensus(engine, member, cluster);
     SimulatedAccess access = SimulatedAccess.of(life, random.split("access"));

@@ -11,9 +11,11 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Cairn's Raft with random sizes and the optional interfaces. */
 @ThreadSafe
@@ -76,6 +78,16 @@ final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
   @Override
   public void start(StateMachine machine) {
     raft.start(machine);
+  }
+
+  @Override
+  public boolean fetchesSnapshots() {
+    return raft.fetchesSnapshots();
+  }
+
+  @Override
+  public CompletionStage<Void> fetchSnapshot(Supplier<SnapshotSink> sinks) {
+    return raft.fetchSnapshot(sinks);
   }
 
   @Override

@@ -72,6 +72,14 @@ public sealed interface Fault {
    */
   record Rot(long member, int perMille) implements Fault {}
 
+  /**
+   * The storage engine is damaged: a running member gets a flipped bit in a record, and a member
+   * that is down loses its engine.
+   *
+   * @param perMille the position of the record among all records
+   */
+  record Spoil(long member, int perMille) implements Fault {}
+
   /** The directory of a member that is down is emptied. */
   record Wipe(long member) implements Fault {}
 
@@ -159,7 +167,7 @@ public sealed interface Fault {
       case Wires _ -> Kind.WIRES;
       case Break _ -> Kind.BREAK;
       case Disk disk -> disk.syncErrors() + disk.writeErrors() > 0 ? Kind.BAD_DISK : Kind.SLOW_DISK;
-      case Rot _, Wipe _, Copy _, RollBack _ -> Kind.ROT;
+      case Rot _, Spoil _, Wipe _, Copy _, RollBack _ -> Kind.ROT;
       case Room _ -> Kind.FULL_DISK;
       case Transfer _ -> Kind.TRANSFER;
       case Change _ -> Kind.CHANGE;
@@ -189,6 +197,7 @@ public sealed interface Fault {
               .formatted(
                   f.member(), f.slowMillis(), f.slowPerMille(), f.syncErrors(), f.writeErrors());
       case Rot f -> "rot " + f.member() + " " + f.perMille();
+      case Spoil f -> "spoil " + f.member() + " " + f.perMille();
       case Wipe f -> "wipe " + f.member();
       case Copy f -> "copy " + f.member();
       case RollBack f -> "roll-back " + f.member();
@@ -226,6 +235,7 @@ public sealed interface Fault {
       case "copy" -> new Copy(at(words, 1));
       case "roll-back" -> new RollBack(at(words, 1));
       case "rot" -> new Rot(at(words, 1), (int) at(words, 2));
+      case "spoil" -> new Spoil(at(words, 1), (int) at(words, 2));
       case "room" -> new Room(at(words, 1), at(words, 2));
       case "transfer" -> new Transfer(at(words, 1));
       case "defragment" -> new Defragment(at(words, 1));

@@ -165,6 +165,12 @@ final class Nemesis {
           coverageCounters.count("bits flipped");
         }
       }
+      case Fault.Spoil(long number, int perMille) -> {
+        SimulatedMember member = find(number);
+        if (member != null && canLoseOne() && member.spoil(perMille)) {
+          coverageCounters.count(member.isUp() ? "records damaged" : "engines deleted");
+        }
+      }
       case Fault.Wipe(long number) -> {
         SimulatedMember member = find(number);
         if (member != null && mayBeDamaged(member) && cluster.knowsDirectoryOf(member)) {
@@ -218,9 +224,13 @@ final class Nemesis {
 
   /** At most a minority of the voters may be damaged, which excludes clusters of one or two. */
   private boolean mayBeDamaged(SimulatedMember member) {
-    return !member.isUp()
-        && cluster.invariants().configuration().voters().size() > 2
-        && cluster.members().values().stream().noneMatch(SimulatedMember::isDamaged);
+    return !member.isUp() && canLoseOne();
+  }
+
+  private boolean canLoseOne() {
+    return cluster.invariants().configuration().voters().size() > 2
+        && cluster.members().values().stream()
+            .noneMatch(member -> member.isDamaged() || member.isSpoiled());
   }
 
   private static void restart(@Nullable SimulatedMember member) {

@@ -111,7 +111,7 @@ final class Repairs {
     int needed = voting.size() / 2 + 1;
     long repaired = core.stream().filter(member -> voting.contains(member.id())).count();
     boolean more = false;
-    for (long voter : undamaged(voting)) {
+    for (long voter : intact(voting)) {
       SimulatedMember known = cluster.members().get(voter);
       if (!core.isEmpty() && repaired < needed && (known == null || !core.contains(known))) {
         repair(known != null ? known : cluster.add(voter));
@@ -140,6 +140,7 @@ final class Repairs {
             && gone.isRemoved()
             && !gone.isUp()
             && !gone.isDamaged()
+            && !gone.isSpoiled()
             && broughtBack.merge(voter, 1, Integer::sum) <= BROUGHT_BACK_MAX) {
           core.remove(gone);
           gone.bringBack();
@@ -154,7 +155,17 @@ final class Repairs {
   /** Whether enough voters have their complete data. */
   boolean canProceed() {
     List<Long> voters = newestConfiguration().voters();
-    return undamaged(voters).size() > voters.size() / 2;
+    return intact(voters).size() > voters.size() / 2;
+  }
+
+  /** The undamaged members that do not depend on others to rebuild their engine. */
+  private List<Long> intact(List<Long> ids) {
+    return undamaged(ids).stream()
+        .filter(id -> {
+          SimulatedMember member = cluster.members().get(id);
+          return member == null || !member.isSpoiled();
+        })
+        .toList();
   }
 
   private List<Long> undamaged(List<Long> ids) {
@@ -169,7 +180,7 @@ final class Repairs {
   /** A random majority of the voters in the newest configuration that any member has applied. */
   private List<SimulatedMember> majority() {
     List<Long> voting = newestConfiguration().voters();
-    List<Long> voters = new ArrayList<>(undamaged(voting));
+    List<Long> voters = new ArrayList<>(intact(voting));
     for (int i = voters.size() - 1; i > 0; i--) {
       voters.set(i, voters.set(rng.below(i + 1), voters.get(i)));
     }

@@ -401,7 +401,7 @@ public final class Simulation {
   private boolean agree(List<SimulatedMember> members) {
     long last = cluster.invariants().lastIndex();
     for (SimulatedMember member : members) {
-      if (!member.isUp() || member.lastApplied() != last) {
+      if (!member.isUp() || member.lastApplied() != last || member.awaitsRebuild()) {
         return false;
       }
     }

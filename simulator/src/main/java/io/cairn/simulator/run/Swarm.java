@@ -74,9 +74,29 @@ public final class Swarm {
     }
     Plan plan = plan(seed, rng, shape, members, millis);
     Rng snapshots = rng.split("snapshots");
-    return millis == SHORT_MILLIS && members >= 3 && snapshots.below(4) == 0
-        ? withSnapshots(plan, snapshots)
+    if (millis != SHORT_MILLIS || members < 3) {
+      return plan;
+    }
+    plan = snapshots.below(4) == 0 ? withSnapshots(plan, snapshots) : plan;
+    Rng engines = rng.split("engines");
+    return !Plan.leaveMembersHealthy(plan.faults()) && engines.below(4) == 0
+        ? withSpoiledEngines(plan, engines)
         : plan;
+  }
+
+  /** Returns the plan with storage engines that are damaged or deleted in turn. */
+  public static Plan withSpoiledEngines(Plan plan, Rng dice) {
+    List<Fault.Timed> faults = new ArrayList<>(plan.faults());
+    for (long at = 1_000L + dice.below(2_000); at < plan.millis(); at += 500 + dice.below(3_000)) {
+      long member = 1L + dice.below(plan.members());
+      if (dice.below(3) == 0) {
+        faults.add(new Fault.Timed(at, new Fault.Crash(member, dice.below(2) == 0)));
+        faults.add(new Fault.Timed(at + 20 + dice.below(500), new Fault.Restart(member)));
+      }
+      faults.add(new Fault.Timed(at + 10, new Fault.Spoil(member, dice.below(1000))));
+    }
+    faults.sort(Comparator.comparingLong(Fault.Timed::atMillis));
+    return plan.withFaults(faults);
   }
 
   /**

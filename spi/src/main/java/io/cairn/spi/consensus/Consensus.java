@@ -4,6 +4,7 @@ package io.cairn.spi.consensus;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Replicates commands to all members in one order (C1-C16).
@@ -36,7 +37,8 @@ public interface Consensus {
    * returns.
    *
    * @throws ConsensusException if the log cannot be opened; the message names the file, the offset
-   *     and the remedy
+   *     and the remedy. If the state machine ends before the log begins, the cause is an {@link
+   *     io.cairn.spi.storage.StorageException.Damaged}
    */
   void start(StateMachine machine);
 
@@ -100,6 +102,28 @@ public interface Consensus {
    * @param takesOver called on a lane or within {@link #start}; must not block
    */
   default void whenLogIsLost(Predicate<ConsensusException> takesOver) {}
+
+  /** Whether the engine implements {@link #fetchSnapshot}. */
+  default boolean fetchesSnapshots() {
+    return false;
+  }
+
+  /**
+   * Obtains a snapshot from another member, for a member whose state machine has lost its state but
+   * whose log is intact. It is called instead of {@link #start}, and only {@link #stop} may follow.
+   * The member neither votes nor acknowledges entries meanwhile.
+   *
+   * <p>The engine retries until it has a snapshot that a later {@link #start} can continue from. It
+   * records that snapshot in its log and then installs it (C15). It keeps the member's vote, and
+   * every entry that may have been committed after the snapshot.
+   *
+   * @param sinks opens the sink of a transfer, as {@link StateMachine#receiveSnapshot} does
+   * @return completes on a lane when a snapshot is installed, or fails if no member will send one
+   * @throws ConsensusException if the log cannot be opened
+   */
+  default CompletionStage<Void> fetchSnapshot(Supplier<SnapshotSink> sinks) {
+    throw new UnsupportedOperationException("this consensus engine does not fetch snapshots");
+  }
 
   /** Stops participating in consensus and closes the log (C12). */
   void stop();

@@ -182,3 +182,22 @@ tests:
             exp_annotations:
               summary: the archive of m1 has not been verified for two days
               action: Run 'cairnutl archive verify' daily, with credentials that may write its result.
+
+  - interval: 1m
+    input_series:
+      - series: 'cairn_repairs_last_day{instance="m1",kind="rebuild"}'
+        values: '1x20'
+      - series: 'cairn_repairs_last_day{instance="m1",kind="rejoin"}'
+        values: '0x9 1x10'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CairnRepeatedRepairs
+      - eval_time: 11m
+        alertname: CairnRepeatedRepairs
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: warning
+            exp_annotations:
+              summary: m1 has repaired itself 2 times in 24 hours
+              action: Read repairs/HISTORY in its data directory, and check its disk and memory.

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel;
+package io.cairn.kernel.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.Tables;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.LocalNetwork;
@@ -23,6 +25,7 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +42,13 @@ final class DamagedStorageTest {
   private final List<Long> successors = new ArrayList<>();
 
   private void report(long leader) {
-    new DamagedStorage(SELF, new Transfers(leader), network, new Recorder(), new NoLog())
+    new DamagedStorage(
+            new MemberStatus(KernelOptions.defaults(1, SELF)),
+            new Transfers(leader),
+            network,
+            new VirtualTime(),
+            new Recorder(),
+            new NoLog())
         .accept(damage);
   }
 

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensusraft.log;
+
+import io.cairn.consensusraft.core.Effects.Persist;
+import io.cairn.consensusraft.core.HardState;
+import io.cairn.consensusraft.core.SnapshotPoint;
+import io.cairn.consensusraft.wal.RecoveredLog;
+import io.cairn.consensusraft.wal.Wal;
+import io.cairn.consensusraft.wal.WalIdentity;
+import io.cairn.consensusraft.wal.WalOptions;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The log of a member that fetches a snapshot without running Raft. It records the snapshot as a
+ * follower would if the leader had sent it unasked.
+ */
+@OnLane("raft")
+public final class FetchLog {
+  private final Wal wal;
+  private final RecoveredLog found;
+
+  private FetchLog(Wal wal) {
+    this.wal = wal;
+    this.found = wal.recovered();
+  }
+
+  /**
+   * Opens the log without loading its entries.
+   *
+   * @param committed a known lower bound of the commit index, which the log must reach
+   */
+  public static FetchLog open(
+      ConsensusOptions options,
+      WalOptions walOptions,
+      Disk disk,
+      Lane background,
+      EventLog events,
+      long committed) {
+    WalIdentity identity =
+        new WalIdentity(options.clusterId(), options.memberId(), options.incarnation());
+    try {
+      Wal wal = Wal.open(disk, walOptions, identity, background, events, Long.MAX_VALUE, 0);
+      try {
+        LogOpening.requireCommitted(wal.recovered(), committed);
+      } catch (ConsensusException e) {
+        wal.close();
+        throw e;
+      }
+      return new FetchLog(wal);
+    } catch (IOException e) {
+      throw LogOpening.failure("cannot open the log", e);
+    }
+  }
+
+  /** The content of the log when it was opened. */
+  public RecoveredLog found() {
+    return found;
+  }
+
+  /**
+   * Makes the log continue after {@code point}, durably. It may succeed only once.
+   *
+   * @param leaderTerm the term of the leader that sent the snapshot
+   * @return false if the snapshot ends before the log begins; nothing is written then
+   */
+  public boolean adopt(SnapshotPoint point, long leaderTerm) throws IOException {
+    if (point.index() < found.cutIndex()) {
+      return false;
+    }
+    HardState old = found.hardState();
+    long commit = Math.max(old.commit(), point.index());
+    // A follower assumes that its leader has all entries that it knows to be committed. So it must
+    // not follow a leader of a term before the one in which the snapshot was committed.
+    HardState promised =
+        leaderTerm > old.term()
+            ? new HardState(leaderTerm, 0, commit)
+            : new HardState(old.term(), old.vote(), commit);
+    // If the log has the snapshot's last entry, a majority may rely on the entries after it.
+    // Otherwise they conflict with a committed entry, and can never be committed.
+    boolean continues =
+        point.index() <= found.lastIndex() && wal.termAt(point.index()) == point.term();
+    wal.append(new Persist(0, promised, continues ? null : point, 0, List.of()));
+    wal.sync();
+    wal.seal(commit);
+    return true;
+  }
+
+  /** Closes the log's files. */
+  public void close() throws IOException {
+    wal.close();
+  }
+}

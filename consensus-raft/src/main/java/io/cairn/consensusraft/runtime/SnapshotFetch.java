@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensusraft.runtime;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.consensusraft.core.Message;
+import io.cairn.consensusraft.core.SnapshotPoint;
+import io.cairn.consensusraft.identity.IncarnationGuard;
+import io.cairn.consensusraft.identity.PeerIncarnations;
+import io.cairn.consensusraft.inbox.Inbox;
+import io.cairn.consensusraft.inbox.PeerMessageReceiver;
+import io.cairn.consensusraft.inbox.RaftRequests;
+import io.cairn.consensusraft.log.FetchLog;
+import io.cairn.consensusraft.snapshot.ReceivedSnapshot;
+import io.cairn.consensusraft.snapshot.SnapshotOutcomes;
+import io.cairn.consensusraft.snapshot.SnapshotTransfers;
+import io.cairn.consensusraft.wal.RecoveredLog;
+import io.cairn.consensusraft.wire.PeerMessage;
+import io.cairn.spi.consensus.AppliedPoint;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.SnapshotSink;
+import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.network.PeerNetwork;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches a snapshot from the leader for a member that has lost its state ({@link
+ * Consensus#fetchSnapshot}). It runs in place of {@link RaftLoop}, so the other members treat this
+ * member as if it were down.
+ *
+ * <p>The member does not know its cluster without a state. The other members connect to it, and
+ * their heartbeats show which one leads.
+ */
+@OnLane("raft")
+final class SnapshotFetch implements SnapshotOutcomes {
+  /** A connected leader that ignores this many requests is taken for an older release. */
+  private static final int IGNORED_REQUESTS_MAX = 15;
+
+  /** The member's parts that a fetch uses. */
+  record Parts(
+      Inbox inbox,
+      PeerMessageReceiver peerMessageReceiver,
+      PeerIncarnations records,
+      FetchLog log,
+      Lane lane,
+      ProcessExit exit) {}
+
+  private final ConsensusOptions options;
+  private final Parts parts;
+  private final SnapshotTransfers.Surroundings surroundings;
+  private final SnapshotTransfers exchange;
+  private final CompletableFuture<Void> fetched = new CompletableFuture<>();
+
+  private @Nullable Object[] emptied = Inbox.spare();
+  private boolean stopped;
+  private int ticksUntilRequest;
+
+  /** The heartbeat with the highest term since the last request was due. */
+  private Message.@Nullable Header leader;
+
+  private long asked;
+  private int ignoredRequests;
+
+  SnapshotFetch(
+      ConsensusOptions options,
+      Supplier<SnapshotSink> sinks,
+      Parts parts,
+      SnapshotTransfers.Surroundings surroundings) {
+    this.options = options;
+    this.parts = parts;
+    this.surroundings = surroundings;
+    this.exchange =
+        new SnapshotTransfers(
+            new SnapshotTransfers.Member(options.memberId(), options.incarnation(), 0),
+            _ -> {
+              throw new InvariantViolation("a member without a state was asked to send it");
+            },
+            sinks,
+            this,
+            surroundings);
+  }
+
+  @OnLane("any")
+  SnapshotTransfers exchange() {
+    return exchange;
+  }
+
+  /** Starts to look for the leader. */
+  @OnLane("any")
+  CompletionStage<Void> begin() {
+    parts.lane().execute(this::tick);
+    return fetched;
+  }
+
+  private void tick() {
+    @Nullable Object[] taken = parts.inbox().take(emptied);
+    for (int i = 0; i < taken.length && taken[i] != null; i++) {
+      take(taken[i]);
+      taken[i] = null;
+    }
+    emptied = taken;
+    if (stopped) {
+      return;
+    }
+    parts.records().save();
+    Message.Header heard = leader;
+    if (--ticksUntilRequest <= 0 && heard != null && !fetched.isDone()) {
+      ticksUntilRequest = options.electionMillis() / options.heartbeatMillis();
+      leader = null;
+      request(heard.from());
+    }
+    var _ =
+        surroundings
+            .scheduler()
+            .after(
+                TimeUnit.MILLISECONDS.toNanos(options.heartbeatMillis()), parts.lane(), this::tick);
+  }
+
+  private void take(@Nullable Object item) {
+    switch (item) {
+      case RaftRequests.Received received -> {
+        parts.peerMessageReceiver().taken(received);
+        for (PeerMessage message : received.frame().messages()) {
+          if (message instanceof PeerMessage.Raft(Message.Heartbeat heartbeat)) {
+            heard(heartbeat);
+          }
+        }
+      }
+      case RaftRequests.Judged judged when judged.refusal() == PeerNetwork.Refusal.UNWELCOME ->
+          disown("refused by member " + Long.toHexString(judged.member()));
+      case RaftRequests.Arrived(ReceivedSnapshot snapshot) -> install(snapshot);
+      case RaftRequests.Stop stop -> stop(stop);
+      case null, default -> {} // Other events concern only a member that runs Raft.
+    }
+  }
+
+  private void heard(Message.Heartbeat heartbeat) {
+    Message.Header header = heartbeat.header();
+    RecoveredLog log = parts.log().found();
+    // A snapshot would hide the loss of acknowledged entries; see IncarnationGuard.check.
+    if (header.term() >= log.hardState().term()
+        && heartbeat.commit() > log.lastIndex()
+        && !fetched.isDone()) {
+      disown(
+          "member %x holds an acknowledgement of entry %d, but the log ends at entry %d"
+              .formatted(header.from(), heartbeat.commit(), log.lastIndex()));
+    }
+    if (leader == null || header.term() >= leader.term()) {
+      leader = header;
+    }
+  }
+
+  private void disown(String why) {
+    parts.records().disown(options.memberId(), options.incarnation());
+    fetched.completeExceptionally(
+        ConsensusException.logLost(
+            IncarnationGuard.refused(options.memberId()), new IncarnationGuard.Refused(why)));
+  }
+
+  private void request(long member) {
+    if (member != asked
+        || surroundings.network().connectedNanos(member) == PeerNetwork.DISCONNECTED) {
+      asked = member;
+      ignoredRequests = 0;
+    }
+    if (++ignoredRequests > IGNORED_REQUESTS_MAX) {
+      fetched.completeExceptionally(
+          new ConsensusException(
+              ConsensusException.Kind.TIMED_OUT,
+              ("the leader %x does not respond to requests for a snapshot, and probably runs an"
+                      + " older release; upgrade it, or remove this member and add it again with"
+                      + " an empty data directory")
+                  .formatted(member)));
+      return;
+    }
+    exchange.request(member);
+  }
+
+  private void install(ReceivedSnapshot snapshot) {
+    try {
+      if (stopped || fetched.isDone() || !parts.log().adopt(snapshot.point(), snapshot.term())) {
+        exchange.ignored(snapshot, false);
+        return;
+      }
+    } catch (IOException e) {
+      throw parts
+          .exit()
+          .fail("cannot write the log; its content is unknown, so the member stops", e);
+    }
+    snapshot.sink().install();
+    exchange.installed(snapshot);
+    fetched.complete(null);
+  }
+
+  private void stop(RaftRequests.Stop stop) {
+    stopped = true;
+    try {
+      parts.log().close();
+    } catch (IOException e) {
+      surroundings.events().warn("cannot close the log", field("error", String.valueOf(e)));
+    }
+    exchange.close(() -> stop.future().complete(null));
+  }
+
+  @Override
+  @OnLane("snapshot")
+  public void noted(long member) {
+    parts.lane().execute(() -> ignoredRequests = member == asked ? 0 : ignoredRequests);
+  }
+
+  @Override
+  @OnLane("snapshot")
+  public void arrived(ReceivedSnapshot receivedSnapshot) {
+    parts.inbox().report(new RaftRequests.Arrived(receivedSnapshot));
+  }
+
+  @Override
+  public void sent(long member, long index) {
+    throw new InvariantViolation("a member without a state has sent a snapshot");
+  }
+
+  @Override
+  public SnapshotPoint describe(AppliedPoint point) {
+    throw new InvariantViolation("a member without a state has sent a snapshot");
+  }
+}

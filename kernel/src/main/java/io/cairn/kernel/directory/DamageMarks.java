@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.directory;
+
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.ThreadSafe;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The files {@code member/engine-<n>.damaged}. Such a file means that the engine must be rebuilt,
+ * and contains the cause. It is needed because a start cannot detect every kind of damage.
+ */
+@ThreadSafe
+public final class DamageMarks {
+  private static final int CAUSE_LENGTH_MAX = 1000;
+
+  private final Disk disk;
+  private final EngineListing listing;
+
+  /** The marks in the data directory {@code disk}. */
+  public DamageMarks(Disk disk) {
+    this.disk = disk;
+    this.listing = new EngineListing(disk);
+  }
+
+  /** Marks the engine in use, durably. */
+  public void mark(String cause) throws IOException {
+    SmallFile.replace(
+        disk, ofCurrent(), cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)) + "\n");
+  }
+
+  /** The cause with which the engine in use is marked. */
+  public Optional<String> findCause() throws IOException {
+    String path = ofCurrent();
+    return disk.exists(path) ? Optional.of(SmallFile.read(disk, path).strip()) : Optional.empty();
+  }
+
+  /** Moves marked engines that have been replaced to the files that {@code repairs} keeps. */
+  public void keepReplaced(Repairs repairs) throws IOException {
+    for (long number : listing.list(EngineListing.DAMAGED)) {
+      if (number < listing.readCurrent().number()) {
+        repairs.keepAside(EngineListing.directory(number));
+        disk.remove(EngineListing.directory(number) + EngineListing.DAMAGED);
+        listing.sync();
+      }
+    }
+  }
+
+  private String ofCurrent() throws IOException {
+    return EngineListing.directory(listing.readCurrent().number()) + EngineListing.DAMAGED;
+  }
+}

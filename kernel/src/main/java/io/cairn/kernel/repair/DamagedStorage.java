@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.repair;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.request.MemberStatus;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.storage.StorageException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a running member out of service when its engine is damaged or has diverged, if the cluster
+ * can do without it. The member stops through an exception on a lane, as after any failure of the
+ * engine.
+ *
+ * <p>A member that will be rebuilt stops only if a majority of the voters respond that they are
+ * sound. It stops calling itself sound before it asks. So two members that find damage at the same
+ * time do not count on each other. Until it may stop, the member keeps voting, transfers leadership
+ * whenever it leads, and is not ready.
+ */
+@ThreadSafe
+public final class DamagedStorage implements Consumer<StorageException.Damaged> {
+  private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final int RETRIES_PER_REMINDER = 30;
+
+  private final MemberStatus member;
+  private final Consensus consensus;
+  private final PeerNetwork network;
+  private final Scheduler scheduler;
+  private final Lane lane;
+  private final EventLog log;
+
+  // Set by any lane that finds damage; the first finding wins.
+  private final AtomicReference<StorageException.@Nullable Damaged> found = new AtomicReference<>();
+
+  // Written before the member starts; null if the member does not rebuild its engine.
+  private volatile @Nullable Runnable distrust;
+
+  // Written by the thread that stops the member, read by the lane.
+  private volatile boolean stopped;
+
+  /** The other voters: those that are sound, and those whose release does not know the question. */
+  private record Census(List<Long> sound, List<Long> older, int voters) {
+    boolean hasMajority() {
+      return sound.size() + older.size() > voters / 2;
+    }
+  }
+
+  /** Creates an instance that stops the member on {@code lane}. */
+  public DamagedStorage(
+      MemberStatus member,
+      Consensus consensus,
+      PeerNetwork network,
+      Scheduler scheduler,
+      Lane lane,
+      EventLog log) {
+    this.member = member;
+    this.consensus = consensus;
+    this.network = network;
+    this.scheduler = scheduler;
+    this.lane = lane;
+    this.log = log;
+  }
+
+  /**
+   * Declares that the member rebuilds its engine after it has stopped.
+   *
+   * @param whenFound runs at most once, when the engine has to be rebuilt
+   */
+  public void enableRebuild(Runnable whenFound) {
+    distrust = whenFound;
+  }
+
+  /** Keeps the member from stopping itself, because it is being stopped. */
+  public void stop() {
+    stopped = true;
+  }
+
+  /** Called when a read has found damage. */
+  @Override
+  public void accept(StorageException.Damaged damage) {
+    if (distrust != null && !otherVoters().isEmpty()) {
+      leaveWhenPossible(damage);
+      return;
+    }
+    found.compareAndSet(null, damage);
+    Census census =
+        new Census(
+            otherVoters().stream().filter(this::isConnected).toList(), List.of(), voters().size());
+    if (!consensus.needsMajority() || census.hasMajority()) {
+      leave(damage);
+    } else {
+      logStay(damage, census);
+      var _ = handOver(census);
+    }
+  }
+
+  /**
+   * Called when a majority of the members has other data at {@code revision}. The member refuses
+   * clients from then on, if it can be rebuilt.
+   */
+  public void contradicted(long revision) {
+    var _ =
+        canRebuild()
+            .thenAccept(possible -> {
+              if (possible) {
+                member.withdraw();
+                leaveWhenPossible(divergence(revision));
+              }
+            });
+  }
+
+  /** The failure with which a member stops if a majority has other data at {@code revision}. */
+  public static StorageException.Damaged divergence(long revision) {
+    return new StorageException.Damaged(
+        "a majority of the members has other data at revision " + revision);
+  }
+
+  /** Whether this member rebuilds its engine, and every voter that may lead can send a snapshot. */
+  public CompletionStage<Boolean> canRebuild() {
+    if (distrust == null || !consensus.needsMajority()) {
+      return CompletableFuture.completedFuture(distrust != null);
+    }
+    return takeCensus().thenApply(census -> census.older().isEmpty());
+  }
+
+  /** Responds to another member that has found damage. */
+  public PeerResponse soundness() {
+    return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();
+  }
+
+  private void leaveWhenPossible(StorageException.Damaged damage) {
+    if (found.compareAndSet(null, damage)) {
+      Objects.requireNonNull(distrust).run();
+      lane.execute(() -> attempt(damage, 0));
+    }
+  }
+
+  private void attempt(StorageException.Damaged damage, long retries) {
+    if (!consensus.needsMajority()) {
+      leave(damage);
+      return;
+    }
+    var _ =
+        takeCensus()
+            .thenAccept(census ->
+                lane.execute(() -> {
+                  if (census.hasMajority()) {
+                    var _ = handOver(census).whenComplete((_, _) -> leave(damage));
+                  } else if (!stopped) {
+                    if (retries % RETRIES_PER_REMINDER == 0) {
+                      logStay(damage, census);
+                    }
+                    var _ = handOver(census);
+                    var _ = scheduler.after(RETRY_NANOS, lane, () -> attempt(damage, retries + 1));
+                  }
+                }));
+  }
+
+  private void logStay(StorageException.Damaged damage, Census census) {
+    log.error(
+        "the storage of this member is damaged; it keeps running because the cluster has no"
+            + " majority of intact members without it, and nothing is removed. Start the other"
+            + " members. If they are lost or damaged too, decide which data to keep: start an"
+            + " intact member with --force-new-cluster, or restore a backup",
+        field("error", String.valueOf(damage.getMessage())),
+        field("intact-members", census.sound().stream().map(Long::toHexString).toList()));
+  }
+
+  private void leave(StorageException.Damaged damage) {
+    lane.execute(() -> {
+      if (!stopped) {
+        throw damage;
+      }
+    });
+  }
+
+  /** Transfers leadership, if this member leads, to the sound voter with the longest log. */
+  private CompletionStage<Void> handOver(Census census) {
+    return (census.sound().isEmpty() ? census.older() : census.sound())
+        .stream()
+            .filter(_ -> consensus.status().leadership().self())
+            .max(Comparator.comparingLong(consensus::acknowledgedIndex))
+            .map(consensus::transferLeadership)
+            .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  private CompletableFuture<Census> takeCensus() {
+    PeerCalls calls = new PeerCalls(network);
+    int voters = voters().size();
+    List<Long> sound = new CopyOnWriteArrayList<>();
+    List<Long> older = new CopyOnWriteArrayList<>();
+    List<CompletableFuture<?>> asked = new ArrayList<>();
+    for (long voter : otherVoters()) {
+      asked.add(
+          calls
+              .ask(voter, new PeerRequest.Soundness(), RESPONSE_NANOS)
+              .thenAccept(response -> {
+                if (response instanceof PeerResponse.Sound) {
+                  sound.add(voter);
+                }
+              })
+              .exceptionallyCompose(failure ->
+                  // Every release serves this request, and a member that is down serves none.
+                  StoreFutures.cause(failure) instanceof TimeoutException
+                      ? CompletableFuture.completedFuture(null)
+                      : calls
+                          .ask(voter, new PeerRequest.CompactionHash(0), RESPONSE_NANOS)
+                          .thenAccept(_ -> older.add(voter)))
+              .toCompletableFuture());
+    }
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .handle((_, _) -> new Census(sound, older, voters));
+  }
+
+  private List<Long> voters() {
+    return consensus.status().configuration().voters();
+  }
+
+  private List<Long> otherVoters() {
+    return voters().stream().filter(voter -> voter != member.memberId()).toList();
+  }
+
+  private boolean isConnected(long voter) {
+    return network.connectedNanos(voter) != PeerNetwork.DISCONNECTED;
+  }
+}

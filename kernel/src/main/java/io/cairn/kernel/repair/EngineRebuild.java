@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.repair;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.directory.DamageMarks;
+import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.EngineHome;
+import io.cairn.kernel.directory.Repair;
+import io.cairn.kernel.directory.Repairs;
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.snapshot.ReplacementEngine;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.store.Alarm;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.MaintenanceService;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Replaces a damaged engine of a member whose log is intact. Each step is durable, and a start
+ * continues after the last one.
+ *
+ * <ol>
+ *   <li>{@link #request} marks the engine, and the member stops.
+ *   <li>The next start does not open that engine: {@link #fetch} receives a snapshot into the next
+ *       engine and puts it in use, and the member stops again.
+ *   <li>The third start is an ordinary one. {@link #isDue} moves the old engine aside, and {@link
+ *       #finish} ends the repair when the member serves.
+ * </ol>
+ *
+ * <p>A member with a shared log needs no other member. It continues with an empty engine, which the
+ * log fills.
+ */
+@ThreadSafe
+public final class EngineRebuild {
+  private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final DamageMarks marks;
+  private final Repairs repairs;
+  private final EventLog log;
+
+  /** Rebuilds engines in the data directory {@code disk}. */
+  public EngineRebuild(Disk disk, Repairs repairs, EventLog log) {
+    this.marks = new DamageMarks(disk);
+    this.repairs = repairs;
+    this.log = log;
+  }
+
+  /**
+   * The parts of a member that a fetch uses.
+   *
+   * @param indexBytes the limit of the key index
+   */
+  public record Parts(
+      EngineHome engines,
+      Consensus consensus,
+      PeerNetwork network,
+      Scheduler scheduler,
+      long cluster,
+      long indexBytes) {}
+
+  /** Whether an engine can be rebuilt with this kind of consensus. */
+  public static boolean isPossibleWith(Consensus consensus) {
+    return consensus.fetchesSnapshots() || !consensus.needsMajority();
+  }
+
+  /** The damage of the storage engine that has caused {@code failure}, if any. */
+  public static Optional<StorageException.Damaged> findDamage(Throwable failure) {
+    for (Throwable at = failure; at != null; at = at.getCause()) {
+      if (at instanceof StorageException.Damaged damage) {
+        return Optional.of(damage);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Records durably that the engine in use must be rebuilt at the next start. Returns false if that
+   * was already recorded.
+   */
+  public synchronized boolean request(StorageException.Damaged damage) throws IOException {
+    if (marks.findCause().isPresent()) {
+      return false;
+    }
+    if (isPending()) {
+      repairs.abandon(); // The replacement is damaged too, which counts as another repair.
+    }
+    marks.mark(String.valueOf(damage.getMessage()));
+    return true;
+  }
+
+  /**
+   * Completes the work of an earlier start, and returns whether this start must {@link #fetch}
+   * instead of opening the engine.
+   *
+   * @param isAllowed whether the member may rebuild its engine
+   * @throws Repairs.TooMany if the member has reached its limit of repairs
+   */
+  public boolean isDue(EngineDirectories engines, Consensus consensus, boolean isAllowed)
+      throws IOException {
+    engines.prepare();
+    marks.keepReplaced(repairs);
+    Optional<String> cause = marks.findCause();
+    if (cause.isEmpty()) {
+      return false;
+    }
+    if (!isAllowed) {
+      log.warn(
+          "the storage engine was found to be damaged or different from those of the other members;"
+              + " it is used nevertheless, because this start does not repair",
+          field("cause", cause.get()));
+      if (isPending()) {
+        repairs.abandon();
+      }
+      return false;
+    }
+    repairs.begin(Repair.Kind.REBUILD, cause.get());
+    if (consensus.needsMajority()) {
+      return true;
+    }
+    engines.discardNext();
+    engines.openNext().close();
+    var _ = engines.switchToNext();
+    marks.keepReplaced(repairs);
+    return false;
+  }
+
+  /** A fetch in progress. The member must stop when it has ended. */
+  public static final class Fetch {
+    private final Consensus consensus;
+    private final ReplacementEngine replacement;
+    private final CompletableFuture<Void> installed;
+
+    private Fetch(Parts parts, Lane lane, EventLog log) {
+      this.consensus = parts.consensus();
+      this.replacement =
+          new ReplacementEngine(parts.engines(), parts.cluster(), parts.indexBytes(), lane, log);
+      this.installed = consensus.fetchSnapshot(replacement::receive).toCompletableFuture();
+    }
+
+    /** Completes on a lane when the new engine is in use, or fails if no member will send one. */
+    public CompletableFuture<Void> installed() {
+      return installed;
+    }
+
+    /** Stops consensus. The next start resumes an unfinished transfer. */
+    public void stop() {
+      consensus.stop();
+      replacement.close();
+    }
+  }
+
+  /** Begins to fetch a snapshot. The network must be started afterwards. */
+  public Fetch fetch(Parts parts) {
+    new PeerCalls(parts.network())
+        .serve(_ -> CompletableFuture.completedFuture(new PeerResponse.NotNow()));
+    Lane lane = parts.scheduler().lane("background");
+    Fetch fetch = new Fetch(parts, lane, log);
+    remind(fetch, parts.scheduler(), lane);
+    return fetch;
+  }
+
+  private void remind(Fetch fetch, Scheduler scheduler, Lane lane) {
+    var _ =
+        scheduler.after(
+            REMINDER_NANOS,
+            lane,
+            () -> {
+              if (fetch.installed.isDone()) {
+                return;
+              }
+              if (!fetch.replacement.isReceiving()) {
+                log.error(
+                    "the storage engine of this member must be rebuilt, but no leader sends a"
+                        + " snapshot; nothing has been removed, and the member keeps waiting. Start"
+                        + " the other members. If no majority of them is intact, decide which data"
+                        + " to keep: start an intact member with --force-new-cluster, or restore a"
+                        + " backup. If this member was removed from its cluster, stop it");
+              }
+              remind(fetch, scheduler, lane);
+            });
+  }
+
+  /**
+   * Ends a pending rebuild, and clears the alarm that its cause has raised. Call it when the member
+   * is up to date.
+   */
+  public synchronized void finish(MaintenanceService maintenance, long memberId)
+      throws IOException {
+    if (!isPending() || marks.findCause().isPresent()) {
+      return;
+    }
+    repairs.finish();
+    Alarm own = new Alarm(memberId, Alarm.Kind.CORRUPT);
+    var _ =
+        maintenance
+            .alarm(Caller.LOCAL, Alarm.Action.DEACTIVATE, own)
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                log.warn(
+                    "cannot clear this member's alarms; if 'etcdctl alarm list' shows CORRUPT for"
+                        + " it, run 'etcdctl alarm disarm'",
+                    field("error", String.valueOf(failure)));
+              }
+            });
+  }
+
+  private boolean isPending() {
+    return repairs.findPending().filter(repair -> repair.kind() == Repair.Kind.REBUILD).isPresent();
+  }
+}

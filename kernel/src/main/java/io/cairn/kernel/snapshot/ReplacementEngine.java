@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.snapshot;
+
+import io.cairn.kernel.apply.ReceivedState;
+import io.cairn.kernel.directory.EngineHome;
+import io.cairn.kernel.index.KeyIndex;
+import io.cairn.spi.consensus.SnapshotSink;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.storage.StorageEngine;
+
+/**
+ * Receives a snapshot in place of an engine that is not open. Installing it only changes the data
+ * directory; the member uses the new engine at its next start.
+ */
+@OnLane("snapshot")
+public final class ReplacementEngine implements Destination, AutoCloseable {
+  private final EngineHome home;
+  private final long cluster;
+  private final long indexBytes;
+  private final NextEngine next;
+
+  /**
+   * Receives into the next engine of {@code home}.
+   *
+   * @param indexBytes the limit of the key index, which is built to verify the snapshot
+   */
+  public ReplacementEngine(
+      EngineHome home, long cluster, long indexBytes, Lane lane, EventLog log) {
+    this.home = home;
+    this.cluster = cluster;
+    this.indexBytes = indexBytes;
+    // No state is published, so remains are never removed in the background.
+    this.next = new NextEngine(home, cluster, () -> 0, lane, log);
+  }
+
+  /** Begins or resumes a transfer. */
+  public SnapshotSink receive() {
+    NextEngine.Opened opened = next.begin();
+    return new IncomingSnapshot(this, this::install, opened.engine(), opened.progress());
+  }
+
+  /** Whether a transfer is in progress; any thread. */
+  public boolean isReceiving() {
+    return next.isBusy();
+  }
+
+  private void install(ReceivedState received) {
+    received.store().close();
+    var _ = home.switchToNext(); // The former engine is kept aside at the next start.
+  }
+
+  @Override
+  public EngineHome home() {
+    return home;
+  }
+
+  @Override
+  public long cluster() {
+    return cluster;
+  }
+
+  @Override
+  public KeyIndex newIndex() {
+    return new KeyIndex(indexBytes);
+  }
+
+  @Override
+  public StorageEngine openAnew(StorageEngine engine) {
+    return next.openAnew(engine);
+  }
+
+  @Override
+  public void abandon(StorageEngine engine, NextEngine.Remains remains) {
+    next.leave(engine, remains);
+  }
+
+  /** Closes the remains of an interrupted transfer. Call it after consensus has stopped. */
+  @Override
+  public void close() {
+    next.close();
+  }
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.distribution.config.ServerConfig;
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.directory.Repair;
+import io.cairn.kernel.directory.Repairs;
+import io.cairn.kernel.repair.EngineRebuild;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.StoppedMember;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.storage.StorageException;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the {@linkplain EngineRebuild rebuild of a damaged engine} to the start and the failure
+ * of a server.
+ */
+@ThreadSafe
+@Singleton
+final class AutoRepair {
+  private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+  private static final String CHECK = "repair";
+  private static final HealthCheck.Problem AWAITS_REBUILD =
+      new HealthCheck.Problem(
+          HealthCheck.Severity.FAILURE,
+          "The storage engine of this member is damaged or differs from the others.",
+          "It is rebuilt when a majority of the members is intact and connected. The member's log"
+              + " names the cause.");
+
+  private final ServerConfig config;
+  private final Disk disk;
+  private final Repairs repairs;
+  private final TimeSource time;
+  private final EventLog log;
+  private final EngineRebuild rebuild;
+
+  // Written by the start, read by a lane that fails. Returns whether another copy of the data may
+  // exist; null if the member does not rebuild its engine.
+  private volatile @Nullable Source source;
+
+  // Used only by the thread that starts the member.
+  private boolean isFetched;
+
+  // Guarded by this.
+  private boolean isRequested;
+
+  private interface Source {
+    boolean mayExist() throws IOException;
+  }
+
+  @Inject
+  AutoRepair(ServerConfig config, Disk disk, Repairs repairs, TimeSource time, EventLog log) {
+    this.config = config;
+    this.disk = disk;
+    this.repairs = repairs;
+    this.time = time;
+    this.log = log;
+    this.rebuild = new EngineRebuild(disk, repairs, log);
+  }
+
+  /**
+   * Prepares the engines of an open data directory, and returns whether this start must {@link
+   * #fetch} a snapshot instead of opening the store.
+   */
+  boolean isDue(EngineDirectories engines, Consensus consensus, StoppedMember stopped)
+      throws IOException {
+    // A restart would repeat --force-new-cluster, and remove the members that have joined since.
+    if (config.values().isTrue("auto-repair")
+        && !config.cluster().forceNew()
+        && EngineRebuild.isPossibleWith(consensus)) {
+      source = () -> !consensus.needsMajority() || stopped.hasMetOthers(disk);
+    }
+    return rebuild.isDue(engines, consensus, source != null);
+  }
+
+  /**
+   * Starts the network and waits for a snapshot.
+   *
+   * @return true if the engine has been replaced; false if a stop was requested first
+   */
+  boolean fetch(
+      EngineRebuild.Parts parts,
+      MemberNetwork network,
+      MemberIdentity self,
+      StartedParts started,
+      CompletableFuture<?> stopRequested)
+      throws StartException {
+    EngineRebuild.Fetch fetch = rebuild.fetch(parts);
+    started.add("rebuild", fetch::stop);
+    network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
+    try {
+      var _ = CompletableFuture.anyOf(fetch.installed(), stopRequested).get();
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      throw new StartException(
+          "the storage engine cannot be rebuilt: " + cause.getMessage(), cause);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("the start was interrupted", e);
+    }
+    isFetched = !stopRequested.isDone();
+    return isFetched;
+  }
+
+  /** Whether {@link #fetch} has replaced the engine, so that the member must start again. */
+  boolean isFetched() {
+    return isFetched;
+  }
+
+  /** Makes {@code kernel} look for damage and report it. Call it before the kernel starts. */
+  void attach(Kernel kernel, PluginRegistry registry) {
+    // The check is registered only when it has something to report, so that /readyz lists the
+    // same checks as in etcd.
+    if (source != null) {
+      kernel.enableRebuild(() -> registry.addCheck(CHECK, () -> List.of(AWAITS_REBUILD)));
+    }
+    if (!repairs.history().isEmpty()) {
+      registry.addCheck(CHECK, this::recentRepairs);
+    }
+    long periodNanos = config.values().nanos("scrub-period");
+    if (periodNanos > 0) {
+      kernel.scrubEvery(periodNanos);
+    }
+  }
+
+  /** Ends a pending rebuild. Call it when the member is up to date. */
+  void finish(Kernel kernel) throws IOException {
+    rebuild.finish(kernel.maintenance(), kernel.memberStatus().memberId());
+  }
+
+  /**
+   * Returns true if this or an earlier failure is damage of the engine, which the next start
+   * repairs.
+   */
+  synchronized boolean repairsAtNextStart(Throwable failure) {
+    isRequested = isRequested || request(failure);
+    return isRequested;
+  }
+
+  private boolean request(Throwable failure) {
+    Source known = source;
+    Optional<StorageException.Damaged> damage = EngineRebuild.findDamage(failure);
+    try {
+      if (known == null || damage.isEmpty() || !known.mayExist()) {
+        return false;
+      }
+      return rebuild.request(damage.get());
+    } catch (IOException | IllegalStateException e) {
+      log.error("cannot mark the storage engine as damaged", field("error", e.toString()));
+      return false;
+    }
+  }
+
+  private List<HealthCheck.Problem> recentRepairs() {
+    long now = time.wallMillis();
+    List<Repair> recent =
+        repairs.history().stream()
+            .filter(repair -> Math.abs(now - repair.begunMillis()) < DAY_MILLIS)
+            .toList();
+    if (recent.isEmpty()) {
+      return List.of();
+    }
+    // The cause is left out, because it may name paths and keys.
+    String what =
+        "This member has repaired itself %s in the last 24 hours, last at %s by a %s."
+            .formatted(
+                recent.size() == 1 ? "once" : recent.size() + " times",
+                Instant.ofEpochMilli(recent.getLast().begunMillis())
+                    .truncatedTo(ChronoUnit.SECONDS),
+                recent.getLast().kind().label());
+    return List.of(
+        new HealthCheck.Problem(
+            HealthCheck.Severity.WARNING,
+            what,
+            "The file repairs/HISTORY in its data directory names the cause. Check its disk and"
+                + " memory."));
+  }
+}

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.cluster;
+
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.EngineHome;
+import io.cairn.kernel.directory.Repairs;
+import io.cairn.kernel.repair.EngineRebuild;
+import io.cairn.kernel.state.Tables;
+import io.cairn.simulator.environment.MemberLife;
+import io.cairn.simulator.environment.MemberStopped;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Damages the storage engine of one member, and rebuilds it as a server does. */
+@OnLane("simulation")
+final class SimulatedRebuild {
+  private static final long SCRUB_NANOS = 1_000_000_000;
+  private static final int RESTART_NANOS_MAX = 50_000_000;
+
+  /** The power may fail within this many disk operations after the last part of a snapshot. */
+  private static final int OPERATIONS_MAX = 24;
+
+  private final SimulatedCluster cluster;
+  private final SimulatedMember member;
+  private final SimulatedDirectory directory;
+  private final Rng rng;
+
+  // These belong to the latest process.
+  private @Nullable EngineDirectories engines;
+  private @Nullable EngineRebuild rebuild;
+  private boolean isPossible;
+  private boolean hasFoundDamage;
+  private boolean isScrubbing;
+
+  /** Whether the engine was ever damaged. The member scrubs from then on. */
+  private boolean wasSpoiled;
+
+  private boolean isSpoiled;
+  private String spoiledDirectory = "";
+  private boolean areFaultsOver;
+
+  /** The damaged record; null if the engine was deleted. */
+  private Mutation.@Nullable Put damaged;
+
+  SimulatedRebuild(
+      SimulatedCluster cluster, SimulatedMember member, SimulatedDirectory directory, Rng rng) {
+    this.cluster = cluster;
+    this.member = member;
+    this.directory = directory;
+    this.rng = rng;
+  }
+
+  /** Flips a bit in a record if the member is up, and otherwise deletes its engine. */
+  boolean spoil(int perMille) {
+    if (engines == null || !isPossible) {
+      return false;
+    }
+    damaged = null;
+    spoiledDirectory = engines.current();
+    if (!member.isUp()) {
+      directory.deleteEngine(engines.current());
+    } else if (!flipBit(directory.openedEngine(engines.current()), perMille)) {
+      return false;
+    }
+    wasSpoiled = true;
+    isSpoiled = true;
+    if (member.isUp()) {
+      scrub(member.kernel());
+    }
+    return true;
+  }
+
+  private boolean flipBit(StorageEngine engine, int perMille) {
+    List<Mutation.Put> records = records(engine);
+    if (records.isEmpty()) {
+      return false;
+    }
+    Mutation.Put chosen = records.get(records.size() * perMille / 1000);
+    byte[] value = chosen.value().toByteArray();
+    value[perMille % value.length] ^= 1;
+    damaged = new Mutation.Put(Tables.REVISIONS, chosen.key(), Bytes.of(value));
+    engine.commit(List.of(damaged));
+    return true;
+  }
+
+  private static List<Mutation.Put> records(StorageEngine engine) {
+    List<Mutation.Put> records = new ArrayList<>();
+    try (StorageView view = engine.view();
+        Cursor cursor = view.scan(Tables.REVISIONS, Bytes.EMPTY, Bytes.EMPTY)) {
+      while (cursor.next()) {
+        records.add(new Mutation.Put(Tables.REVISIONS, cursor.key(), cursor.value()));
+      }
+    }
+    return records;
+  }
+
+  /** Whether the member may need a rebuild. Compaction may also have removed the damaged record. */
+  boolean isSpoiled() {
+    return isSpoiled;
+  }
+
+  /** Whether the running member has found damage, or has yet to find it. */
+  boolean isDue() {
+    return hasFoundDamage
+        || (isSpoiled
+            && engines != null
+            && damaged != null
+            && records(directory.openedEngine(engines.current())).contains(damaged));
+  }
+
+  /** Stops cutting the power during rebuilds. */
+  void endFaults() {
+    areFaultsOver = true;
+  }
+
+  /** Called before the engine is opened. Returns true if the process fetches a snapshot instead. */
+  boolean fetches(
+      MemberLife life, EngineDirectories found, Consensus consensus, PeerNetwork network)
+      throws IOException {
+    Repairs repairs = new Repairs(directory.disk(), life, life, 0);
+    repairs.load();
+    EngineRebuild own = new EngineRebuild(directory.disk(), repairs, life);
+    rebuild = own;
+    isPossible = EngineRebuild.isPossibleWith(consensus);
+    hasFoundDamage = false;
+    isScrubbing = false;
+    engines = null; // The engine in use is unknown if the next step fails.
+    boolean isDue = own.isDue(found, consensus, isPossible);
+    engines = found;
+    if (!isDue) {
+      return false;
+    }
+    EngineRebuild.Parts parts =
+        new EngineRebuild.Parts(
+            new Interrupted(found),
+            consensus,
+            network,
+            life,
+            SimulatedCluster.CLUSTER_ID,
+            Long.MAX_VALUE);
+    var _ =
+        own.fetch(parts)
+            .installed()
+            .whenComplete((_, failure) -> {
+              // A fetch fails if the network loses all requests to the leader.
+              cluster.reached().count(failure == null ? "engines rebuilt" : "fetches given up");
+              isSpoiled &= failure != null;
+              restart(life, null);
+            });
+    return true;
+  }
+
+  /** Called before the kernel starts. */
+  void opened(Kernel kernel) {
+    if (isPossible) {
+      kernel.enableRebuild(() -> hasFoundDamage = true);
+    }
+    if (wasSpoiled) {
+      scrub(kernel);
+    }
+  }
+
+  /** Called when consensus has accepted the state of the engine. */
+  void started(Kernel kernel, CompletionStage<Void> announced) {
+    // The log has refilled a deleted engine, or another engine has replaced the damaged one.
+    isSpoiled &=
+        damaged != null && Objects.requireNonNull(engines).current().equals(spoiledDirectory);
+    EngineRebuild own = Objects.requireNonNull(rebuild);
+    var _ =
+        announced.thenRun(() -> {
+          try {
+            own.finish(kernel.maintenance(), member.id());
+          } catch (IOException e) {
+            cluster.reached().count("repairs whose end a disk has not recorded");
+          }
+        });
+  }
+
+  private void scrub(Kernel kernel) {
+    if (!isScrubbing) {
+      isScrubbing = true;
+      kernel.scrubEvery(SCRUB_NANOS);
+    }
+  }
+
+  /** Restarts a process that has exited because of injected damage; false for any other exit. */
+  boolean handles(MemberLife life, Throwable cause) {
+    Optional<StorageException.Damaged> damage =
+        EngineRebuild.findDamage(cause).filter(_ -> isSpoiled);
+    damage.ifPresent(found -> restart(life, found));
+    return damage.isPresent();
+  }
+
+  /** Restarts the process later, because its code is still on the stack. */
+  private void restart(MemberLife life, StorageException.@Nullable Damaged damage) {
+    cluster
+        .queue()
+        .after(
+            rng.below(RESTART_NANOS_MAX),
+            member + " restarts for a rebuild",
+            () -> {
+              if (!member.runs(life)) {
+                return;
+              }
+              try {
+                if (damage != null) {
+                  var _ = Objects.requireNonNull(rebuild).request(damage);
+                }
+              } catch (IOException | MemberStopped e) {
+                cluster.reached().count("marks of damage that a disk has lost");
+              }
+              member.start();
+            });
+  }
+
+  /** The engines of a fetch. The power often fails while the new engine is put in use. */
+  @ThreadSafe // A simulation has only one thread.
+  private final class Interrupted implements EngineHome {
+    private final EngineHome home;
+
+    Interrupted(EngineHome home) {
+      this.home = home;
+    }
+
+    @Override
+    public boolean hasNext() {
+      return home.hasNext();
+    }
+
+    @Override
+    public StorageEngine openNext() {
+      return home.openNext();
+    }
+
+    @Override
+    public void discardNext() {
+      home.discardNext();
+    }
+
+    @Override
+    public long freeBytes() {
+      return home.freeBytes();
+    }
+
+    @Override
+    public void completeNext(long appliedIndex) {
+      if (!areFaultsOver && rng.below(2) == 0) {
+        cluster.reached().count("power cuts at the end of a rebuild");
+        member.crashWithin(rng.below(OPERATIONS_MAX));
+        cluster
+            .queue()
+            .after(
+                SCRUB_NANOS / 2,
+                member + " gets power",
+                () -> {
+                  if (!areFaultsOver && !member.isRemoved()) {
+                    member.start();
+                  }
+                });
+      }
+      home.completeNext(appliedIndex);
+    }
+
+    @Override
+    public Runnable switchToNext() {
+      return home.switchToNext();
+    }
+  }
+}

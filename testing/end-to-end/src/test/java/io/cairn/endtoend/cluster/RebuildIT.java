@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.DefragmentRequest;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.postgres.PostgresServer;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members rebuild a damaged or diverged storage engine, and keep their id and their process. */
+@Timeout(600)
+final class RebuildIT {
+  private static final List<String> BACKENDS = List.of("rocksdb", "lmdb", "sqlite");
+  private static final ByteString KEY = ByteString.copyFromUtf8("victim");
+
+  /** A value that no engine compresses, so that it can be found in the files. */
+  private static final ByteString VALUE = noise(64);
+
+  private static final byte[] ONE_BIT = {1};
+
+  /** The polynomial of CRC-32C. Adding it to a record leaves the checksum unchanged. */
+  private static final byte[] SAME_CHECKSUM = {(byte) 0xf1, 0x76, (byte) 0xec, 0x05, 0x01};
+
+  @TempDir Path scratch;
+
+  @Test
+  void everyBackendIsRebuiltUnlessAMajorityIsDamaged() throws Exception {
+    try (Cluster cluster = Cluster.prepare("rebuild", 3, scratch, "--scrub-period=1s")) {
+      List<ClusterMember> members = cluster.members();
+      for (int i = 0; i < members.size(); i++) {
+        ClusterMember member = members.get(i);
+        member.flags("--backend=" + BACKENDS.get(i), "--audit-log=" + auditLog(member));
+      }
+      cluster.start();
+      putValue(cluster);
+      cluster.awaitAgreement();
+
+      for (ClusterMember member : members) {
+        long id = member.id();
+        // This moves the value from RocksDB's memory to a file.
+        var _ = member.client().maintenance().defragment(DefragmentRequest.getDefaultInstance());
+        change(member, ONE_BIT);
+        awaitRepairs(cluster, member, 1);
+        assertThat(member.process().log()).contains("the scrub has found damage");
+        assertThat(member.id()).isEqualTo(id);
+        assertThat(member.dataDir().resolve("repairs/1/member/engine-1")).isNotEmptyDirectory();
+        Eventually.holds(
+            "the audit log has the repair",
+            Cluster.PATIENCE,
+            () ->
+                Files.readString(auditLog(member))
+                    .contains("\"call\":\"Repair\",\"action\":\"rebuild\""));
+      }
+
+      // The start finds this damage.
+      ClusterMember first = members.getFirst();
+      first.kill();
+      overwriteEngine(first);
+      first.launch();
+      awaitRepairs(cluster, first, 2);
+
+      assertThat(Set.copyOf(cluster.hashes().values())).hasSize(1);
+
+      twoDamagedMembersWait(members.get(1), members.get(2));
+    }
+  }
+
+  private static void twoDamagedMembersWait(ClusterMember one, ClusterMember other)
+      throws Exception {
+    one.kill();
+    other.kill();
+    for (ClusterMember member : List.of(one, other)) {
+      overwriteEngine(member);
+      member.launch();
+    }
+    for (ClusterMember member : List.of(one, other)) {
+      Eventually.holds(
+          member + " asks for a decision",
+          Cluster.PATIENCE,
+          () -> member.process().log().contains("nothing has been removed"));
+      assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-2");
+      assertThat(member.dataDir().resolve("member/engine-2")).isNotEmptyDirectory();
+      assertThat(member.dataDir().resolve("member/engine-3")).doesNotExist();
+    }
+  }
+
+  @Test
+  void leaderThatAMajorityContradictsIsRebuiltUntilItsLimit() throws Exception {
+    try (Cluster cluster =
+        Cluster.start(
+            "rebuild-diverged",
+            3,
+            scratch,
+            "--backend=lmdb",
+            "--corrupt-check-time=1s",
+            "--repair-limit=1")) {
+      putValue(cluster);
+      ClusterMember leader = cluster.leader();
+
+      change(leader, SAME_CHECKSUM);
+      awaitRepairs(cluster, leader, 1);
+      assertThat(leader.process().log()).contains("a majority of the members has other data");
+
+      change(leader, SAME_CHECKSUM);
+      assertThat(leader.process().awaitEnd(Cluster.PATIENCE.toSeconds()).exitCode()).isNotZero();
+      assertThat(leader.process().log()).contains("after 1 within an hour, so it stops");
+    }
+  }
+
+  @Test
+  void memberWithASharedLogIsRebuiltFromTheDatabase() throws Exception {
+    try (PostgresServer database = PostgresServer.start();
+        Cluster cluster =
+            Cluster.prepare(
+                "rebuild-postgres",
+                1,
+                scratch,
+                PostgresClusterIT.flags(database, database.address()))) {
+      ClusterMember member = cluster.members().getFirst();
+      member.flags("--backend=lmdb", "--scrub-period=1s");
+      member.start();
+      putValue(cluster);
+      long id = member.id();
+
+      change(member, ONE_BIT);
+
+      awaitRepairs(cluster, member, 1);
+      assertThat(member.id()).isEqualTo(id);
+    }
+  }
+
+  private Path auditLog(ClusterMember member) {
+    return scratch.resolve(member.name() + ".audit");
+  }
+
+  private static void putValue(Cluster cluster) throws Exception {
+    var _ =
+        cluster
+            .leader()
+            .client()
+            .kv()
+            .put(PutRequest.newBuilder().setKey(KEY).setValue(VALUE).build());
+  }
+
+  /** Waits until the member has finished that many repairs and serves the right value. */
+  private static void awaitRepairs(Cluster cluster, ClusterMember member, int count)
+      throws Exception {
+    Path history = member.dataDir().resolve("repairs/HISTORY");
+    Eventually.holds(
+        member + " is rebuilt",
+        Cluster.PATIENCE,
+        () ->
+            Files.exists(history)
+                && Files.readAllLines(history).stream()
+                        .filter(line -> line.contains("rebuild finished"))
+                        .count()
+                    == count);
+    var _ = cluster.write(Cluster.PATIENCE, List.of(member));
+    var found = member.client().kv().range(RangeRequest.newBuilder().setKey(KEY).build());
+    assertThat(found.getKvs(0).getValue()).isEqualTo(VALUE);
+  }
+
+  /** Adds {@code difference} to each copy of the value in the files of a running member. */
+  private static void change(ClusterMember member, byte[] difference) throws Exception {
+    String wanted = VALUE.toString(ISO_8859_1);
+    Eventually.holds(
+        "the value is in a file of " + member,
+        Cluster.PATIENCE,
+        () -> {
+          boolean isChanged = false;
+          for (Path path : engineFiles(member)) {
+            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+              String content = Files.readString(path, ISO_8859_1);
+              for (int at = content.indexOf(wanted);
+                  at >= 0;
+                  at = content.indexOf(wanted, at + 1)) {
+                byte[] changed = VALUE.toByteArray();
+                for (int i = 0; i < difference.length; i++) {
+                  changed[i] ^= difference[i];
+                }
+                file.seek(at);
+                file.write(changed);
+                isChanged = true;
+              }
+            }
+          }
+          return isChanged;
+        });
+  }
+
+  private static void overwriteEngine(ClusterMember member) throws IOException {
+    for (Path file : engineFiles(member)) {
+      Files.write(file, noise(8192).toByteArray());
+    }
+  }
+
+  private static List<Path> engineFiles(ClusterMember member) throws IOException {
+    Path directory = member.dataDir().resolve("member");
+    String current = Files.readString(directory.resolve("CURRENT")).strip();
+    try (Stream<Path> files = Files.list(directory.resolve(current))) {
+      return files.toList();
+    }
+  }
+
+  private static ByteString noise(int length) {
+    byte[] bytes = new byte[length];
+    new SplittableRandom(length).nextBytes(bytes);
+    return ByteString.copyFrom(bytes);
+  }
+}
