@@ -41,7 +41,7 @@ public final class S3ArchivePlugin implements ArchivePlugin {
             ADDRESSING,
             Option.Type.TEXT,
             "auto",
-            "Where requests name the bucket: path, virtual-host or auto."),
+            "S3 addressing style: path, virtual-host or auto."),
         Option.text(
             CREDENTIALS_FILE, "AWS credentials file; by default, the AWS credential chain."),
         Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the public CAs."));

@@ -78,10 +78,10 @@ final class RocksDbSettings implements AutoCloseable {
   private static final int OTHER_FILES = 10;
 
   /**
-   * Options that RocksDB's Java interface supports only by name. The delay set here is practically
-   * infinite. Without it, RocksDB rewrites a file of the last level after each close of a view that
-   * is newer than the file, only to remove sequence numbers and deletions that the view had kept.
-   * Such deletions are few, and disappear with later compactions or {@link RocksDbEngine#reclaim}.
+   * Options that RocksDB's Java interface supports only by name. They set a practically infinite
+   * delay for compactions of the last level. Otherwise RocksDB would rewrite a file of that level
+   * whenever a newer view is closed, only to remove a few sequence numbers and deletions. Later
+   * compactions or {@link RocksDbEngine#reclaim} remove those.
    */
   private static final Map<String, String> BY_NAME =
       Map.of("bottommost_file_compaction_delay", Long.toString(0xFFFF_FFFFL));

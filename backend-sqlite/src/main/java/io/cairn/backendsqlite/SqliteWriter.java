@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns mutations into statements of several rows: a statement costs more than a row, so 32 rows at
- * once take a third of the CPU of single ones.
+ * Turns mutations into multi-row statements. Each statement has an overhead, so one statement with
+ * 32 rows takes a third of the CPU time of 32 single-row statements.
  *
  * <p>Consecutive puts, or deletions, of one table are collected and executed in order before any
  * other mutation, or at the end.

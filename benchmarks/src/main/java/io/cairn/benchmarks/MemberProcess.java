@@ -38,7 +38,7 @@ final class MemberProcess {
   private final InetSocketAddress endpoint;
   private final int peerPort;
   private final @Nullable DelayingRelay relay;
-  private volatile @Nullable Process process; // Also read by the shutdown hook.
+  private volatile @Nullable Process process; // The shutdown hook also reads this field.
 
   /**
    * Prepares a member without starting it.

@@ -163,7 +163,7 @@ final class Bootstrap {
     Map<String, Long> ids = founders();
     Long self = ids.get(name);
     if (self == null) {
-      throw new IllegalStateException("expected this member among the initial members");
+      throw new IllegalStateException("expected this member to be one of the initial members");
     }
     return new Outcome(MemberIds.ofCluster(List.copyOf(ids.values())), self, List.of());
   }
@@ -213,8 +213,8 @@ final class Bootstrap {
   }
 
   /**
-   * Fails if a running member already knows this one, so that a member that lost its directory
-   * cannot vote twice. If no member responds, all may be starting the new cluster.
+   * Fails if a running member already knows this member, so that a member that lost its directory
+   * cannot vote twice. If no member responds, the whole cluster may be starting for the first time.
    */
   private void refuseIfBootstrapped(long clusterId, long self) throws StartException {
     for (Asked asked : askOthers(GUARD_SECONDS)) {
@@ -280,7 +280,8 @@ final class Bootstrap {
       self = configured.getValue().equals(own) ? member : self;
     }
     if (self == null) {
-      throw new IllegalStateException("expected this member's URLs among the matched ones");
+      throw new IllegalStateException(
+          "expected this member's URLs to match a member of the cluster");
     }
     String id = MemberIds.text(self.id());
     if (!self.name().isEmpty()) {
@@ -311,7 +312,7 @@ final class Bootstrap {
     }
   }
 
-  /** Maps a version to a number with the same ordering; 0 if there is no version. */
+  /** Converts a version to a number that sorts in the same order; 0 if there is no version. */
   private static int minor(String version) {
     String[] parts = version.split("\\.", -1);
     return parts.length < 2 ? 0 : 1000 * Integer.parseInt(parts[0]) + Integer.parseInt(parts[1]);

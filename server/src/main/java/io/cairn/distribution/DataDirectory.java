@@ -38,10 +38,7 @@ final class DataDirectory implements AutoCloseable {
   private static final int REQUEST_ELECTIONS = 2;
   private static final int REQUEST_MILLIS = 5_000;
 
-  /**
-   * The rate limit for sending a snapshot. The sender also pauses in favour of clients, so it
-   * reaches this rate only on an idle member.
-   */
+  /** The rate limit for sending snapshots. */
   private static final long SNAPSHOT_BYTES_PER_SECOND_MAX = 1L << 30;
 
   private final ServerConfig config;
@@ -220,9 +217,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Records the first start of a new member, once it has a log. A start that fails earlier leaves a
-   * directory on which nothing depends, so the next start may use other options. This must be
-   * called before other members or clients can reach this member.
+   * Records the first start of a new member, once it has a log. If a start fails before that, the
+   * directory holds no state that matters, and the next start may use other options. Call this
+   * before other members or clients can reach this member.
    *
    * @throws StartException if the directory cannot be written
    */
@@ -239,7 +236,7 @@ final class DataDirectory implements AutoCloseable {
     unstarted = null;
   }
 
-  /** Whether nothing depends on the directory's contents, so that they can be removed. */
+  /** Whether the directory holds no state that matters, so that its contents can be removed. */
   private boolean beginsAnew(
       MemberIdentity found, String backend, boolean durable, StoppedMember stoppedMember)
       throws IOException {

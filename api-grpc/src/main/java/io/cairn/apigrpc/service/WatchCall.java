@@ -18,11 +18,11 @@ import java.util.concurrent.CompletionStage;
 /**
  * A watch stream of a gRPC client.
  *
- * <p>Messages are pulled from the store only while the client reads: for a slow client they are not
- * even encoded. Nor are further requests read while the client does not read the responses to
- * earlier ones.
+ * <p>Messages are pulled from the store, and encoded, only while the client reads. Further requests
+ * are read only after the client has read the responses to earlier ones.
  *
- * <p>The stream is complete, or it ends with an error after which clients resume where it ended.
+ * <p>The client either receives every event, or gets an error after which it resumes at its last
+ * revision.
  */
 final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchOutput output;

@@ -17,9 +17,9 @@ record ByteRange(int from, int to) {
   private static final Pattern ONE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 
   /**
-   * The part of {@code size} bytes that {@code request} asks for; null for all of them. A range
-   * that is malformed, or one of several, is ignored, as the RFC permits. The range is empty if it
-   * begins after the end.
+   * Returns the part of {@code size} bytes that {@code request} asks for, or null for all bytes.
+   * Malformed and multiple ranges are ignored, as the RFC permits. The range is empty if it begins
+   * after the end.
    *
    * @param tag the current entity tag; a client that resumes with another tag gets the whole value
    */

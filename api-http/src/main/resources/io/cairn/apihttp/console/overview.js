@@ -26,7 +26,8 @@ export function overviewPage(_, signal) {
     }
     const problems = diagnose(state);
     update(health, problems.length ? problems.map(problemView) : healthyView(state));
-    details.hidden = Boolean(state.failure); // The figures of an earlier poll would look current.
+    // Hide the details after a failed poll, because the old figures would look current.
+    details.hidden = Boolean(state.failure);
     if (!state.failure) {
       update(tiles, summary(state, keys));
       update(charts, load(history()));

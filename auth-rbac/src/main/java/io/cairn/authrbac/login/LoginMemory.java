@@ -2,10 +2,10 @@
 package io.cairn.authrbac.login;
 
 /**
- * Divides a sixty-fourth of the heap among the caches and queues of logins and tokens.
+ * Divides 1/64 of the heap among the caches and queues of logins and tokens.
  *
- * <p>Of its 32 parts, 27 are assigned here. Four belong to the kernel's queue of logins that wait
- * to replicate their token, and one is left for the fixed tables of the queues.
+ * <p>That memory has 32 shares. This class assigns 27 of them, four belong to the kernel's queue of
+ * logins, and one is left for the fixed tables of the queues.
  *
  * @param passwordCache recently verified passwords
  * @param passwordQueue passwords that wait to be checked or hashed

@@ -39,7 +39,7 @@ final class Differences {
       List.of(
           differs("RANGE-8", "3.7", "keys_only keeps the lease"),
           differs("RANGE-15", "3.5", "an empty range end is treated as a range"),
-          differs("ORDER-5", "3.5", "an unknown order counts as none"),
+          differs("ORDER-5", "3.5", "an unknown sort order is treated as no order"),
           ends("ORDER-7", "3.5", "an unknown sort target crashes the server"),
           differs("STREAM-1", "3.7", NO_RANGE_STREAM),
           differs("STREAM-2", "3.7", NO_RANGE_STREAM),
@@ -48,7 +48,7 @@ final class Differences {
           differs("STREAM-5", "3.7", NO_RANGE_STREAM),
           differs("STREAM-6", "3.7", NO_RANGE_STREAM),
           differs("STREAM-7", "3.7", NO_RANGE_STREAM),
-          differs("WATCH-5", "3.5", "a negative start is accepted"),
+          differs("WATCH-5", "3.5", "a negative start revision is accepted"),
           differs(
               "WATCH-11",
               "3.5.8",

@@ -30,9 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one exchange with the journal after another, whenever there is a reason: a proposal, a
- * read, a hint, missing entries or the heartbeat. Everything that arrives during an exchange shares
- * the next one.
+ * Runs exchanges with the journal, one at a time. A proposal, a read, a hint, missing entries or
+ * the heartbeat triggers an exchange. Everything that arrives during an exchange shares the next
+ * one.
  *
  * <p>After a failure the next exchange carries no batch. It fences the failed exchange, and its
  * receipt shows whether the batch was appended. Only then is the batch sent again (C3).

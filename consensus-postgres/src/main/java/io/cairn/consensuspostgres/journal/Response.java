@@ -5,7 +5,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 
 /**
- * The journal's half of an exchange. Unless the request was accepted, only the head has a meaning.
+ * The journal's response to an exchange. If the request was not accepted, only the head is valid.
  *
  * @param head the head after the append
  * @param receipt the last append of this process, in this exchange or an earlier one

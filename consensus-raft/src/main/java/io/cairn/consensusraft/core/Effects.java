@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a step asks for, to be done in the order of the record's components. The receiver
- * owns the lists.
+ * The work that a step of the core asks for. It must be done in the order of the record's
+ * components. The receiver owns the lists.
  *
  * @param persist entries and hard state to make durable, or null for none
  * @param send messages to other members

@@ -341,9 +341,9 @@ final class Log {
   }
 
   /**
-   * Raises the index up to which this member acknowledges entries towards {@code index}, while the
-   * entries after {@code base} up to that index weigh no more than {@code bytesMax}. The index
-   * decreases only when the log is truncated.
+   * Advances the acknowledged index towards {@code index}, as long as the entries after {@code
+   * base} up to the new index weigh at most {@code bytesMax}. The acknowledged index decreases only
+   * when the log is truncated.
    *
    * @return the acknowledged index, but at most {@code index}
    */

@@ -64,7 +64,7 @@ public final class IncarnationGuard {
   /** The number of ticks for which the last write has been in progress. */
   private int slowTicks;
 
-  /** The tick before which the records are not written again. */
+  /** The tick until which writes of the records are paused. */
   private long pausedUntil;
 
   /** Members that refuse connections from this one. */

@@ -16,9 +16,9 @@ import java.util.List;
  */
 @OnLane("raft")
 public final class Peers {
-  // The size at which a frame is sent. With one more append or forward message, it is still less
-  // than 1 MiB. In a heap with regions of 2 MiB, larger arrays would take a whole region each, at
-  // both ends.
+  // The size at which a frame is sent. With one more message, the frame is still below 1 MiB. In a
+  // heap with 2 MiB regions, a larger array would take a whole region on both the sender and the
+  // receiver.
   private static final int FRAME_BYTES = 256 << 10;
 
   private final PeerNetwork network;

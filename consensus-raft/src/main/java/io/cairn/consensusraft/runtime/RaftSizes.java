@@ -5,8 +5,8 @@ import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.wal.WalOptions;
 
 /**
- * Sizes that operators do not configure, but that decide which code paths are common: a simulation
- * makes them small.
+ * Sizes that operators do not configure. They determine which code paths are common, so simulations
+ * make them small.
  *
  * @param wal the log's files
  * @param kept the applied entries that stay in the log for followers

@@ -134,10 +134,10 @@ final class StatusPublisher {
     if (!role.ready() || !core.configuration().isSoleVoter(core.self())) {
       readable = Consensus.NO_INDEX;
     } else if (core.applied() >= readableFrom) {
-      // In a single-member cluster, each response was sent after this state machine had published
-      // the result, so its published state is new enough. Another member, however, a learner or one
-      // that has just been removed, may have responded for an entry that is committed but not
-      // applied here yet.
+      // In a single-member cluster, every response follows the publication of its result, so the
+      // published state is new enough for a read. That does not hold if another member, such as a
+      // learner or a member that was just removed, has responded for an entry that is not applied
+      // here yet.
       readable = isSole && core.applied() >= commitWithOtherVoters ? core.applied() : role.commit();
     }
   }

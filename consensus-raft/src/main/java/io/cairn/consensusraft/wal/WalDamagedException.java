@@ -4,7 +4,8 @@ package io.cairn.consensusraft.wal;
 import java.io.IOException;
 
 /**
- * The log lacks data that had been durable. Opening it would break promises to clients and members.
+ * The log has lost data that was durable. Opening it would break guarantees made to clients and
+ * other members.
  */
 public final class WalDamagedException extends IOException {
   private static final long serialVersionUID = 1L;

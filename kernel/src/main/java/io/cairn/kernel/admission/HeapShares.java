@@ -9,8 +9,8 @@ import io.cairn.spi.memory.ClientMemory;
  * Divides a part of the heap among three uses whose limits together exceed it.
  *
  * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
- * second: their limit falls to as little as a quarter when leases and users take more than half of
- * that limit. The value cache shrinks for both.
+ * second: once leases and users take more than half of the client limit, that limit shrinks, down
+ * to a quarter. The value cache shrinks for both.
  */
 @ThreadSafe
 public final class HeapShares {

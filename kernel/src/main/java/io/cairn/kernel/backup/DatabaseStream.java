@@ -41,7 +41,7 @@ public final class DatabaseStream implements BackupStream {
   private boolean ended;
 
   /**
-   * A database with the buckets {@code sources}, whose names ascend.
+   * Creates the stream of a database with the buckets {@code sources}, which are sorted by name.
    *
    * @param view the source of the entries; belongs to the stream from now on
    * @param lane the lane that reads them

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster service: makes the checks that the local member can make, then proposes the change;
- * the registry decides.
+ * The cluster service. It makes the checks that are possible on this member, and then proposes the
+ * change. The registry makes the final decision when the change is applied.
  */
 @ThreadSafe
 public final class ClusterFacade implements ClusterService {
@@ -32,8 +32,7 @@ public final class ClusterFacade implements ClusterService {
   private static final long APPLY_WAIT_NANOS = 1_000_000_000;
 
   /**
-   * The most members of a cluster. Every member keeps all others in memory, with connections and
-   * queues for each.
+   * The maximum number of members. Each member keeps connections and queues for every other member.
    */
   static final int MEMBERS_MAX = 128;
 

@@ -12,9 +12,9 @@ import java.util.List;
 /**
  * A membership change, as the registry reads it from a configuration entry.
  *
- * <p>The context of an entry is a protobuf message with 1 member ({@link MemberFormat}), 2 the
- * bound on learners. The bound is part of the entry because members may be configured differently
- * and must still decide in the same way.
+ * <p>The context of an entry is a protobuf message: field 1 is the member ({@link MemberFormat}),
+ * and field 2 the learner limit. The limit is part of the entry, because members with different
+ * configurations must make the same decision.
  *
  * @param kind the kind of change
  * @param member the member: all fields for a new member, id and peer URLs for an update, otherwise

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The encoding of members in the registry's table and in configuration entries: a protobuf message
- * with 1 name, 2 peer URL (repeated), 3 client URL (repeated), 4 learner. The id is stored
- * separately.
+ * The encoding of members in the registry's table and in configuration entries. It is a protobuf
+ * message with the fields name (1), peer URLs (2), client URLs (3) and learner (4). The ID is
+ * stored separately.
  *
  * <p>Empty and false fields are omitted. Unknown fields are skipped, so that a later release can
  * add some.

@@ -19,8 +19,8 @@ final class PeerUrls {
   private PeerUrls() {}
 
   /**
-   * The URLs without surrounding white space, schemes in lower case, in order; empty if the list is
-   * empty or too long, or a URL is malformed.
+   * Returns the URLs sorted, trimmed, and with lower-case schemes. The result is empty if the list
+   * is empty or too long, or if a URL is malformed.
    */
   static Optional<List<String>> parse(List<String> urls) {
     if (urls.stream().mapToLong(String::length).sum() > CHARS_MAX) {

@@ -250,12 +250,12 @@ final class PageRows {
   }
 
   /**
-   * Where to cut rows that do not fit into one page.
+   * Chooses where to split rows that do not fit into one page.
    *
-   * <p>Keys often arrive in ascending order, so a row inserted last goes to the right alone and
-   * leaves the left page full. A row inserted first that does not share the others' prefix goes to
-   * the left alone, since it would cost each of them a longer row. Otherwise both sides get about
-   * the same number of bytes.
+   * <p>Keys often arrive in ascending order, so a new last row moves to the right page alone and
+   * leaves the left page full. A new first row that lacks the common prefix moves to the left page
+   * alone, because it would lengthen all other rows. Otherwise both pages get about the same number
+   * of bytes.
    */
   int cut(int from, int to, int inserted) {
     if (inserted == to - 1) {
@@ -288,12 +288,12 @@ final class PageRows {
   }
 
   /**
-   * Appends a row whose key separates rows {@code i - 1} and {@code i} of {@code below}: it is
-   * greater than the former and not greater than the latter.
+   * Appends a separator row for rows {@code i - 1} and {@code i} of {@code below}. Its key is
+   * greater than the first of these and not greater than the second.
    *
-   * <p>Between leaves that is the shortest such key, so that inner pages stay small whatever the
-   * keys are. Between inner pages it is the key of row {@code i} itself, which is not needed below
-   * any more; a tail moves up with it.
+   * <p>Between leaves, the separator is the shortest such key, which keeps inner pages small.
+   * Between inner pages, the key of row {@code i} and its tail move up, because the lower level no
+   * longer needs them.
    */
   void addSeparator(PageSlab slab, PageRows below, int i) {
     if (below.inner) {

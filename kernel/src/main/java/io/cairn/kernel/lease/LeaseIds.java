@@ -6,10 +6,10 @@ import io.cairn.spi.environment.TimeSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Generates ids for leases without one, as etcd does: 16 bits of the member's id, then a counter of
- * 48 bits that starts with the wall time in milliseconds followed by eight zero bits. So ids of two
- * members differ, and so do the ids of two runs of one member, unless a run generates more than 256
- * ids per millisecond.
+ * Generates lease IDs for clients that do not choose one, as etcd does. An ID has 16 bits of the
+ * member ID and a 48-bit counter, which starts at the wall time in milliseconds, shifted left by
+ * eight bits. IDs are therefore unique across members and restarts, unless a run generates more
+ * than 256 per millisecond.
  */
 @ThreadSafe
 final class LeaseIds {

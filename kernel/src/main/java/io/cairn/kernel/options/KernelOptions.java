@@ -178,7 +178,8 @@ public record KernelOptions(
   }
 
   /**
-   * When published state is flushed to the engine: as soon as one of the bounds is reached.
+   * The thresholds for flushing published state to the engine. A flush starts when any of them is
+   * reached.
    *
    * @param operations records and small mutations per engine commit
    * @param bytes bytes per engine commit

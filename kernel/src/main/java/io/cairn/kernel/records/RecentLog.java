@@ -187,10 +187,10 @@ public final class RecentLog {
   }
 
   /**
-   * The position at which the revisions that begin before chunk {@code c} end. Once the older
-   * chunks are dropped, readers look for all these revisions in the engine, including a revision
-   * that continues in chunk {@code c}. If the engine had only part of that revision, a watcher
-   * would miss its other events.
+   * Returns the end position of the revisions that begin before chunk {@code c}, including a
+   * revision that continues in that chunk. Once the older chunks are dropped, readers look for
+   * these revisions in the engine. If the engine had only part of a revision, a watcher would miss
+   * events.
    */
   private long endOfRevisionsBefore(int c) {
     RecentChunk chunk = chunks[c];

@@ -6,13 +6,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The table at the end of a {@link RecentChunk}'s array: where each record and each revision
- * begins.
+ * The offsets of records and revisions, stored at the end of a {@link RecentChunk}'s array.
  *
  * <p>Records fill the array from its start, and their rows from its end. Row n describes record n.
- * It also names the first record of the chunk's n-th revision, which works because every revision
- * has at least one record. As separate arrays, the tables would be most of what the garbage
- * collector copies and promotes.
+ * It also holds the first record of the chunk's n-th revision, which works because every revision
+ * has at least one record. Separate arrays would add much work for the garbage collector.
  */
 final class RecordTable {
   /**

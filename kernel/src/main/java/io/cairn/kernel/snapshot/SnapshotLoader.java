@@ -18,8 +18,8 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 
 /**
- * Builds index, leases and members from an engine, as a start does, but while the engine is being
- * filled. Reading the whole store at the end would occupy a processor for seconds.
+ * Builds the index, leases and members from an engine while the engine is still being filled.
+ * Reading the whole store at the end would occupy a processor for seconds.
  *
  * <p>It reads everything that was stored, and compares it with the sender's count and hash.
  */
@@ -51,8 +51,8 @@ final class SnapshotLoader implements AutoCloseable {
   }
 
   /**
-   * Reads the rest. On success the index belongs to the returned state. After a failure the caller
-   * must close this builder.
+   * Reads the remaining records. On success the returned state owns the index. After a failure the
+   * caller must close this loader.
    *
    * @throws StorageException if the engine fails, or a record is damaged
    * @throws IllegalStateException if the engine's content does not match the sender's count and

@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the records of published revisions in the recent log, the caches and the engine.
  *
- * <p>It uses the recent log and engine of the newest state, also for reads of an older one. A
- * record is the same everywhere, and a record that the newest engine lacks is below the newest
- * compact revision.
+ * <p>It always uses the recent log and the engine of the newest state. That is correct for older
+ * states too, because records never change, and the newest engine lacks only compacted records.
  */
 @ThreadSafe
 public final class StoredRecords implements RecordReader {

@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 /**
  * Holds all watchers and notifies their streams of published revisions.
  *
- * <p>The apply lane calls {@link #published} once per batch. It notes with each watcher the
- * revisions that have events for it, and wakes each stream at most once until the stream has
- * emptied its queue. A dedicated lane handles timers: progress notifications, and streams that
- * require a leader.
+ * <p>The apply lane calls {@link #published} once per batch. That method queues with each watcher
+ * the revisions that have events for it, and wakes each stream at most once until the stream has
+ * emptied its queue. A dedicated lane runs the timers for progress notifications and for streams
+ * that require a leader.
  */
 @ThreadSafe
 final class WatchHub {

@@ -5,9 +5,9 @@ import io.cairn.environment.SystemMemory;
 import io.cairn.kernel.options.KernelOptions;
 
 /**
- * Divides the memory budget. Half of it is the heap, whose size the launcher passes to Java; in a
- * JVM with a larger heap only that half is used. The heap is divided here; the storage engine gets
- * a quarter of the budget, outside the heap.
+ * Divides the memory budget. Half of the budget is heap: the launcher sets that size, and in a JVM
+ * with a larger heap only that much is used. This class divides the heap, and gives the storage
+ * engine a quarter of the budget outside the heap.
  *
  * @param kernel the shares on the heap
  * @param unflushedBytes how much published state may wait for the engine

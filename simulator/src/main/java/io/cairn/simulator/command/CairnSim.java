@@ -178,8 +178,8 @@ public final class CairnSim {
       }
     }
     batch.report(processNanos() - process).forEach(out::println);
-    // Some situations occur only with Cairn's own parts, and real engines do not report which
-    // commits they lost in a crash.
+    // Require full coverage only with Cairn's own parts. Some situations cannot occur with other
+    // parts, and real engines do not report lost commits.
     boolean enough = !parts.areOfCairn() || batch.runs() < 500 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;

@@ -153,10 +153,9 @@ public final class WatchingClient {
   }
 
   /**
-   * Whether a progress notification for the whole stream has reported {@code revision} or a later
-   * revision. Until then, this method requests a notification periodically. No notification is sent
-   * while a watcher waits for a future revision, as a watcher does that resumes where another one
-   * stopped.
+   * Whether a progress notification for the whole stream has reported {@code revision} or later.
+   * Until then, this method requests one periodically. The store sends none while a watcher waits
+   * for a future revision, as a resumed watcher may.
    */
   public boolean hasNotice(long revision) {
     if (wanted.stream().anyMatch(range -> range.beginsAfter(revision))) {

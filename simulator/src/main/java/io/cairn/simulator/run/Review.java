@@ -110,7 +110,7 @@ final class Review {
               reached.count("leases checkpointed");
               checkpointed.add(lease.id());
             } else {
-              reached.count("checkpoints of leases taken back");
+              reached.count("lease checkpoints reset");
               checkpointed.remove(lease.id());
             }
           }

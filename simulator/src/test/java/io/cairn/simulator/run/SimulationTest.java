@@ -81,7 +81,7 @@ final class SimulationTest {
 
     assertThat(outcome.violations()).isEmpty();
     assertThat(outcome.reached())
-        .containsKeys("checkpoints of leases taken back", "fault pause", "leases checkpointed");
+        .containsKeys("lease checkpoints reset", "fault pause", "leases checkpointed");
   }
 
   @Test

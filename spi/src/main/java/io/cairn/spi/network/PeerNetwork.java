@@ -85,7 +85,7 @@ public interface PeerNetwork {
   enum Refusal {
     /** The refused member has been removed from the cluster ({@link #forget}). */
     REMOVED,
-    /** The two belong to different clusters. */
+    /** The two members belong to different clusters. */
     OTHER_CLUSTER,
     /** A member other than the expected one listens at the address. */
     OTHER_MEMBER,
@@ -167,8 +167,8 @@ public interface PeerNetwork {
   default void present(Supplier<Bytes> evidence) {}
 
   /**
-   * Registers the description of the cluster that every client of a peer URL may read, in
-   * particular a member that is about to join. Register it before the first request.
+   * Registers the description of the cluster. Any client of a peer URL may read it, in particular a
+   * member that is about to join. Register it before the first request.
    */
   void describe(Supplier<Bytes> description);
 

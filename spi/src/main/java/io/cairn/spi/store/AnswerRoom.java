@@ -70,11 +70,11 @@ public interface AnswerRoom {
   void giveBack(long bytes);
 
   /**
-   * Releases the whole reservation and waits for memory for a response of at least {@code bytesMin}
-   * bytes. Completes on any thread; the memory is then held for {@link #takeInLine}. Fails with
-   * {@link Reason.ResponsesExhausted} if a response may never be that large, if too many calls wait
-   * already, or if the calls that hold memory make no progress; with {@link Reason.CallCanceled} if
-   * the call ends first.
+   * Releases the whole reservation, and waits until at least {@code bytesMin} bytes are available
+   * for {@link #takeInLine}. The stage completes on any thread. It fails with {@link
+   * Reason.ResponsesExhausted} if that size is never allowed, too many calls are waiting, or the
+   * calls that hold memory make no progress. It fails with {@link Reason.CallCanceled} if the call
+   * ends first.
    */
   CompletionStage<Void> await(long bytesMin);
 

@@ -4,7 +4,7 @@ package io.cairn.spi.store;
 import java.util.List;
 
 /**
- * How much a range of keys holds, and which of its keys were written recently.
+ * The size of a range of keys, and the keys in it that were written recently.
  *
  * @param keys the exact number of keys in the range
  * @param sample distinct keys that are spread evenly over the range, in no particular order

@@ -45,7 +45,8 @@ final class PeerListener {
   private final @Nullable PeerHttpEndpoints pages;
   private final EventLog log;
 
-  // Both guarded by this, so that a stop during the start leaves nothing bound.
+  // The listening sockets. This field and the next are guarded by this, so that a stop during
+  // startup leaves nothing bound.
   private final ServerSockets sockets;
   private boolean isStopped;
 

@@ -23,7 +23,10 @@ final class Assembly {
   private static final String RUNTIME = "runtime";
   private static final String CHECKSUMS = "SHA256SUMS";
 
-  /** Other files in the directory, such as a developer's data, are neither deleted nor archived. */
+  /**
+   * The entries of the directory that belong to the distribution. Other files, such as a
+   * developer's data, are neither deleted nor archived.
+   */
   private static final List<String> CONTENTS =
       List.of("LICENSE", "NOTICE", "bin", "install.sh", "lib", RUNTIME, "share");
 

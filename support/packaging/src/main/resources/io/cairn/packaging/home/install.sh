@@ -83,7 +83,7 @@ if [ $action = uninstall ]; then
   remove_links
   if [ -d "$target/plugins" ]; then
     find "$target" -mindepth 1 -maxdepth 1 ! -name plugins -exec rm -rf -- {} + || exit 1
-    echo "removed Cairn from '$target', but for 'plugins'"
+    echo "removed Cairn from '$target', except for 'plugins'"
   else
     rm -rf -- "$target" || exit 1
     echo "removed Cairn from '$target'"

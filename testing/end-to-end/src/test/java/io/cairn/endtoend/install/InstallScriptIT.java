@@ -63,7 +63,7 @@ final class InstallScriptIT {
             "add '/srv/.local/bin' to PATH, or start '/srv/.local/bin/cairn'");
     assertThat(again.lines()).isEqualTo(first.lines());
     assertThat(removed.lines())
-        .containsExactly("removed Cairn from '/srv/.local/lib/cairn', but for 'plugins'");
+        .containsExactly("removed Cairn from '/srv/.local/lib/cairn', except for 'plugins'");
     assertThat(installed).isDirectoryContaining("glob:**/plugins");
     assertThat(installed.resolve("plugins")).isDirectoryContaining("glob:**/mine.jar");
     assertThat(installed).isDirectoryNotContaining("glob:**/lib");
