@@ -7,6 +7,8 @@ import io.cairn.kernel.apply.Recovery;
 import io.cairn.kernel.apply.ReplicatedState;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.image.ImageKeeper;
+import io.cairn.kernel.image.ImageLoader;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.maintenance.AlarmRegistry;
@@ -35,6 +37,8 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This member's copy of the replicated state: recovered from the engine, changed by applying,
@@ -63,14 +67,23 @@ final class Replica implements AutoCloseable {
   final SecondaryCache secondaryCache;
 
   private final StoreRetirement retirement;
+  private final Optional<ImageKeeper> imageKeeper;
   private final long recoveredFloor;
 
   /** Recovers the state of the engine of {@code parts}; see {@link Kernel#open}. */
   static Replica open(KernelOptions options, Kernel.Parts parts, Kernel.Environment environment) {
-    KeyIndex index = new KeyIndex(options.memory().indexBytes());
+    long indexBytes = options.memory().indexBytes();
+    ImageLoader.Loaded image =
+        parts
+            .engines()
+            .imageLocation()
+            .map(location ->
+                ImageLoader.load(location, parts.engine(), indexBytes, environment.log()))
+            .orElse(null);
+    KeyIndex index = image == null ? new KeyIndex(indexBytes) : image.index();
     ValueCache cache = new ValueCache(options.memory().cacheBytes());
     try {
-      return new Replica(options, parts, environment, index, cache);
+      return new Replica(options, parts, environment, index, image, cache);
     } catch (RuntimeException e) {
       cache.close();
       index.close();
@@ -83,6 +96,7 @@ final class Replica implements AutoCloseable {
       Kernel.Parts parts,
       Kernel.Environment environment,
       KeyIndex index,
+      ImageLoader.@Nullable Loaded image,
       ValueCache cache) {
     Scheduler scheduler = environment.scheduler();
     this.cache = cache;
@@ -176,6 +190,19 @@ final class Replica implements AutoCloseable {
                 environment.time(), environment.log(), environment.warnings().applyNanos()),
             traces,
             journal);
+    this.imageKeeper =
+        parts
+            .engines()
+            .imageLocation()
+            .map(_ ->
+                new ImageKeeper(
+                    parts.engines(),
+                    image,
+                    statePublisher,
+                    flush,
+                    scheduler,
+                    environment.time(),
+                    environment.log()));
   }
 
   /**
@@ -184,12 +211,14 @@ final class Replica implements AutoCloseable {
    */
   void start(AppliedCompaction.Witness witness) {
     compactor.start(machine, recoveredFloor, witness);
+    imageKeeper.ifPresent(ImageKeeper::start);
   }
 
   /** Stops compaction, and makes everything applied durable in the engine. */
   void stop() {
     compactor.stop();
     flush.close();
+    imageKeeper.ifPresent(ImageKeeper::stop);
   }
 
   /** Releases everything except the engine, if no kernel was created. */

@@ -81,18 +81,23 @@ final class KernelFactory {
       throws IOException {
     disk.createDirectories(NATIVES);
     Path natives = disk.resolve(NATIVES);
-    return new EngineDirectories(
-        disk,
-        directory ->
-            metrics.measured(
-                backend.open(
-                    new StorageOptions(
-                        disk.resolve(directory),
-                        Tables.ALL,
-                        plan.engineBytes(),
-                        natives,
-                        descriptors.engineFiles()))),
-        parts.consensus()::truncatedIndex);
+    EngineDirectories engines =
+        new EngineDirectories(
+            disk,
+            directory ->
+                metrics.measured(
+                    backend.open(
+                        new StorageOptions(
+                            disk.resolve(directory),
+                            Tables.ALL,
+                            plan.engineBytes(),
+                            natives,
+                            descriptors.engineFiles()))),
+            parts.consensus()::truncatedIndex);
+    if (backend.descriptor().offers(StorageBackend.DURABLE)) {
+      engines.keepIndexImage(home.identity());
+    }
+    return engines;
   }
 
   /** The parts with which the member fetches a snapshot instead of opening a kernel. */

@@ -68,7 +68,8 @@ public final class Recovery {
   private record Ahead(IndexLoader loader, HistoryPart part) {}
 
   /**
-   * A recovery that loads into {@code index} and {@code registries}, both empty.
+   * A recovery that loads into {@code index} and {@code registries}, both empty. An index that is
+   * already published at the engine's revision was loaded from an image; no records are read then.
    *
    * @param lanes load parts while the caller waits; without any, the caller's thread loads
    *     everything
@@ -141,7 +142,10 @@ public final class Recovery {
       registries.alarms().load(view);
       registries.access().load(view);
       cutOffBeyond(view, revision);
-      IndexRoot root = load(view, revision, witness);
+      IndexRoot root =
+          index.published().revision() == revision
+              ? index.published()
+              : load(view, revision, witness);
       return new Recovered(
           revision,
           number(view, Tables.APPLIED_INDEX, 0),

@@ -11,7 +11,9 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directories {@code member/engine-<n>}, of which {@code member/CURRENT} names the one in use.
@@ -56,6 +58,9 @@ public final class EngineDirectories implements EngineHome {
   // installed.
   private volatile long current;
   private volatile long next;
+
+  // Set before the kernel is opened.
+  private @Nullable MemberIdentity imageOwner;
 
   /**
    * The directories on {@code disk}, whose member has been created.
@@ -104,6 +109,21 @@ public final class EngineDirectories implements EngineHome {
             .filter(number -> number > current)
             .findFirst()
             .orElse(NONE);
+  }
+
+  /**
+   * Makes the member keep an image of its key index, which is useful only with a durable engine.
+   */
+  public void keepIndexImage(MemberIdentity member) {
+    imageOwner = member;
+  }
+
+  @Override
+  public Optional<ImageLocation> imageLocation() {
+    return Optional.ofNullable(imageOwner)
+        .map(
+            id -> new ImageLocation.Owner(id.clusterId(), id.memberId(), id.incarnation(), current))
+        .map(owner -> new ImageLocation(disk, owner));
   }
 
   /** The directory of the engine in use. */

@@ -3,6 +3,7 @@ package io.cairn.kernel.directory;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageEngine;
+import java.util.Optional;
 
 /**
  * The engines of a member: the one in use, and the next one while a snapshot is being received.
@@ -44,4 +45,13 @@ public interface EngineHome {
    */
   @OnLane("apply")
   Runnable switchToNext();
+
+  /**
+   * Where the image of the key index is kept for the engine in use; always empty if the member
+   * keeps none. Does not block.
+   */
+  @OnLane("apply")
+  default Optional<ImageLocation> imageLocation() {
+    return Optional.empty();
+  }
 }

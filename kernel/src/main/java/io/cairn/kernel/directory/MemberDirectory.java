@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
  *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see {@link EngineDirectories}</td></tr>
  *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see {@link EngineSwap}</td></tr>
  *   <tr><td>{@code engine-<n>.damaged}</td><td>marks an engine that must be rebuilt; see {@link DamageMarks}</td></tr>
+ *   <tr><td>{@code INDEX}</td><td>an image of the key index, which is only a cache; see {@link ImageLocation}</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
  *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see {@link NewDirectory}</td></tr>
  * </table>
@@ -145,6 +146,8 @@ public final class MemberDirectory {
   private void makeRoom() throws IOException {
     if (listing.hasCurrent() && disk.freeBytes() < FREE_BYTES_MIN) {
       listing.removeUnfinished(listing.readCurrent().number());
+      disk.remove(ImageLocation.TEMPORARY);
+      disk.remove(ImageLocation.PATH);
     }
   }
 

@@ -97,6 +97,11 @@ final class HistoryPages {
     return id;
   }
 
+  /** Puts a copy of the record {@code id} on top of the chain {@code link}. */
+  int pushCopy(int id, int link) {
+    return push(create(slab, id), main(slab, id), version(slab, id), sub(slab, id), link);
+  }
+
   private static int slotsFor(long create, long main, long version, int sub) {
     if ((create | main | version) >>> Integer.SIZE != 0) {
       return WIDE;

@@ -241,13 +241,7 @@ public final class IndexCompaction {
     int link = 0;
     for (int i = keptCount - 1; i >= 0; i--) {
       int id = kept[i];
-      link =
-          history.push(
-              HistoryPages.create(slab, id),
-              HistoryPages.main(slab, id),
-              HistoryPages.version(slab, id),
-              HistoryPages.sub(slab, id),
-              link);
+      link = history.pushCopy(id, link);
       history.release(id);
     }
     dropped += goneCount;

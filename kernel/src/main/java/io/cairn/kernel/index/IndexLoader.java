@@ -87,7 +87,12 @@ public final class IndexLoader {
       InvariantViolation.check(partition.closed, "a partition is closed before the load finishes");
       runs.addAll(partition.runs);
     }
-    PageRows leaves = merged(runs);
+    install(merged(runs));
+    return index.writer().publish(revision);
+  }
+
+  /** Builds both trees from {@code leaves}, as part of the writer's current batch. */
+  void install(PageRows leaves) {
     if (leaves.count > 0) {
       editor.replaceRoot(PagePacker.raise(slab, batch, leaves));
     }
@@ -95,7 +100,6 @@ public final class IndexLoader {
     if (leasedLeaves.count > 0) {
       leased.replaceRoot(PagePacker.raise(slab, batch, leasedLeaves));
     }
-    return index.writer().publish(revision);
   }
 
   /** Packs the keys of {@code leaves} that are attached to leases, in the order of the leases. */
@@ -195,13 +199,7 @@ public final class IndexLoader {
       int chain = older;
       for (int i = count - 1; i >= 0; i--) {
         int id = ids[i];
-        chain =
-            history.push(
-                HistoryPages.create(slab, id),
-                HistoryPages.main(slab, id),
-                HistoryPages.version(slab, id),
-                HistoryPages.sub(slab, id),
-                chain);
+        chain = history.pushCopy(id, chain);
         history.release(id);
       }
       return chain;

@@ -65,6 +65,20 @@ public final class IndexWriter implements IndexReader {
     return LeasedKeys.scan(slab, leased.root(), lease);
   }
 
+  /** Whether the newest change of {@code key} is the change (main, sub) or a later one. */
+  public boolean hasReached(Bytes key, long main, int sub) {
+    int leaf = Tree.leaf(slab, editor.root(), key.array(), key.offset(), key.length());
+    PageMemory s = slab.memory(leaf);
+    long b = PageSlab.base(leaf);
+    int i = PageKeys.find(slab, s, b, key.array(), key.offset(), key.length());
+    if (i < 0) {
+      return false;
+    }
+    long row = Page.row(s, b, i);
+    long mod = Page.mod(s, b, row);
+    return mod > main || (mod == main && Page.sub(s, b, row) >= sub);
+  }
+
   /** Records a put of a key without a lease. */
   public KeyRecord put(Bytes key, long main, int sub) {
     return put(key, main, sub, 0);

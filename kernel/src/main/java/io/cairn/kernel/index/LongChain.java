@@ -159,13 +159,7 @@ final class LongChain {
   private Phase copyNext() {
     if (at > round) {
       int id = kept.get(--at);
-      copy =
-          history.push(
-              HistoryPages.create(slab, id),
-              HistoryPages.main(slab, id),
-              HistoryPages.version(slab, id),
-              HistoryPages.sub(slab, id),
-              copy);
+      copy = history.pushCopy(id, copy);
       return Phase.COPY;
     }
     Row row = row();

@@ -9,8 +9,8 @@ package io.cairn.kernel.index;
  */
 final class OverflowKeys {
 
-  private static final int HEADER = 4;
-  private static final int PER_PAGE = Page.SIZE - HEADER;
+  static final int HEADER = 4;
+  static final int PER_PAGE = Page.SIZE - HEADER;
 
   private OverflowKeys() {}
 

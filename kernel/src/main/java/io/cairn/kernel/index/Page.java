@@ -31,6 +31,9 @@ package io.cairn.kernel.index;
  *
  * <p>Columns are read as masked 64-bit words, which may reach up to 8 bytes past the row; the pad
  * at the end of the page keeps that within the page.
+ *
+ * <p>Leaves are also stored on disk. A change of their layout must raise {@link
+ * LeafEncoder#VERSION}.
  */
 final class Page {
 
@@ -193,6 +196,11 @@ final class Page {
 
   static int link(PageMemory s, long b, long row) {
     return linkWidth(s, b) == 0 ? 0 : s.getInt(row + rowSize(s, b) - 4L);
+  }
+
+  /** Replaces a history link that is not 0. */
+  static void setLink(PageMemory s, long b, long row, int link) {
+    s.setInt(row + rowSize(s, b) - 4L, link);
   }
 
   static int child(PageMemory s, long row) {

@@ -29,6 +29,10 @@ final class PageKeys {
     return hasTail(s, row) ? s.getInt(tailLink(s, b, row)) : 0;
   }
 
+  static void setTailPage(PageMemory s, long b, long row, int page) {
+    s.setInt(tailLink(s, b, row), page);
+  }
+
   static int tailLength(PageMemory s, long b, long row) {
     return hasTail(s, row) ? s.getInt(tailLink(s, b, row) + 4) : 0;
   }

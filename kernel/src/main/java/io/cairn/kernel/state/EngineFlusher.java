@@ -125,7 +125,7 @@ public final class EngineFlusher implements FlushedEngine {
     // is kept until the first barrier, which is cheap here because nothing has been written yet.
     this.durableIndex = 0;
     this.bytesSinceBarrier = ENTRY_BYTES;
-    lane.execute(this::barrierAfterRecovery);
+    lane.execute(this::barrierNow);
   }
 
   /**
@@ -251,6 +251,17 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
+  /** Completes, on the flush lane, when a barrier has covered everything that was submitted. */
+  public CompletableFuture<Void> flushDurably() {
+    CompletableFuture<Void> durable = new CompletableFuture<>();
+    lane.execute(() -> {
+      flushNow();
+      barrierNow();
+      durable.complete(null);
+    });
+    return durable;
+  }
+
   @Override
   public StorageEngine engine() {
     return readable;
@@ -308,12 +319,10 @@ public final class EngineFlusher implements FlushedEngine {
   /** Commits everything and makes it durable. Must be the last call. */
   public void close() {
     flushNow();
-    synchronized (commits) {
-      barrier();
-    }
+    barrierNow();
   }
 
-  private void barrierAfterRecovery() {
+  private void barrierNow() {
     synchronized (commits) {
       barrier();
     }

@@ -100,7 +100,7 @@ public final class TestMember implements AutoCloseable {
     return leader(time, LEADER, List.of(), engine, engines);
   }
 
-  static TestMember leader(
+  public static TestMember leader(
       VirtualTime time,
       long id,
       List<InlineConsensus.Entry> log,

@@ -97,6 +97,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     if (member.rebuild().fetches(life, folders, engine, network)) {
       return null;
     }
+    folders.keepIndexImage(identity);
     StorageEngine storage = folders.open();
     Consensus observed = new ObservedConsensus(engine, member, cluster);
     SimulatedAccess access = SimulatedAccess.of(life, random.split("access"));

@@ -59,6 +59,7 @@ public final class Batch {
           "kills",
           "leaders elected",
           "logins",
+          "log: loaded the image of the key index",
           "log: removed the torn end of the log",
           "log: compacted the log",
           "leases checkpointed",

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.directory;
+
+import io.cairn.spi.environment.Disk;
+
+/**
+ * The file with the image of a member's key index, and the engine that an image in it must
+ * describe.
+ *
+ * @param disk holds {@link #PATH}
+ * @param owner the member and its engine
+ */
+public record ImageLocation(Disk disk, Owner owner) {
+  /** The image. */
+  public static final String PATH = MemberDirectory.MEMBER + "/INDEX";
+
+  /** The next image while it is being written. */
+  public static final String TEMPORARY = PATH + ".tmp";
+
+  /**
+   * Identifies an engine. A snapshot or a migration gives a member an engine with a new number.
+   *
+   * @param engine the number of the engine's directory
+   */
+  public record Owner(long clusterId, long memberId, long incarnation, long engine) {}
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.image;
+
+import io.cairn.kernel.directory.ImageLocation;
+import io.cairn.kernel.index.LeafEncoder;
+import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.state.Tables;
+import io.cairn.spi.environment.DiskFile;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.StorageView;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * The start of an image file. The leaves of the index follow it, in frames ({@link ImageFrames}).
+ *
+ * <p>Each leaf is a copy as of some revision from {@code from} to {@code to}. So the image has
+ * every record up to {@code from} that the compact revision leaves readable, and no record after
+ * {@code to}.
+ *
+ * @param owner the engine that the image describes
+ * @param from the store's revision when the first leaf was copied
+ * @param to the store's revision when the last leaf was copied
+ * @param compacted the compact revision during that time; its records had been freed before
+ * @param anchor see {@link #anchorOf}, for the revision {@code to}
+ * @param scanCost see {@link ImageKeeper}; the value at the revision {@code from}
+ * @param checksum the checksum of the last frame
+ */
+record ImageHeader(
+    ImageLocation.Owner owner,
+    long from,
+    long to,
+    long compacted,
+    int anchor,
+    long scanCost,
+    int checksum) {
+  static final int BYTES = 9 * Long.BYTES + 4 * Integer.BYTES;
+
+  /** The letters CAIRNIX and the version of the header and the frames. */
+  private static final long MAGIC = 0x434149524e495831L;
+
+  /**
+   * Reads the header of a file.
+   *
+   * @throws IOException if it is damaged, or has another format
+   */
+  static ImageHeader read(DiskFile file) throws IOException {
+    byte[] bytes = new byte[BYTES];
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    if (file.read(0, in) < BYTES
+        || in.flip().getLong() != MAGIC
+        || in.getInt() != LeafEncoder.VERSION) {
+      throw new IOException("the file does not have the format of this release");
+    }
+    ImageHeader header =
+        new ImageHeader(
+            new ImageLocation.Owner(in.getLong(), in.getLong(), in.getLong(), in.getLong()),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getInt(),
+            in.getLong(),
+            in.getInt());
+    if (in.getInt() != checksumOf(bytes)) {
+      throw new IOException("the checksum of the header does not match");
+    }
+    return header;
+  }
+
+  void write(DiskFile file) throws IOException {
+    byte[] bytes = new byte[BYTES];
+    ByteBuffer out = ByteBuffer.wrap(bytes).putLong(MAGIC).putInt(LeafEncoder.VERSION);
+    out.putLong(owner.clusterId()).putLong(owner.memberId());
+    out.putLong(owner.incarnation()).putLong(owner.engine());
+    out.putLong(from).putLong(to).putLong(compacted).putInt(anchor);
+    out.putLong(scanCost).putInt(checksum);
+    file.write(0, out.putInt(checksumOf(bytes)).flip());
+  }
+
+  /**
+   * Whether a compaction may have removed records that the image needs to catch up. A deletion
+   * after {@code from} may have left no record then, and the image would bring its key back.
+   */
+  boolean isOvertakenBy(long compactRevision) {
+    return compactRevision > from;
+  }
+
+  /**
+   * A fingerprint of the last record of {@code revision}, with its value; 0 if there is none. No
+   * compaction up to that revision removes the record.
+   */
+  static int anchorOf(StorageView view, long revision) {
+    try (Cursor cursor =
+        view.scanReverse(
+            Tables.REVISIONS, RevisionKey.firstOf(revision), RevisionKey.firstOf(revision + 1))) {
+      CRC32C crc = new CRC32C();
+      if (cursor.next()) {
+        crc.update(cursor.value().asByteBuffer());
+      }
+      return (int) crc.getValue();
+    }
+  }
+
+  private static int checksumOf(byte[] header) {
+    CRC32C crc = new CRC32C();
+    crc.update(header, 0, BYTES - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.image;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.directory.EngineHome;
+import io.cairn.kernel.directory.ImageLocation;
+import io.cairn.kernel.state.EngineFlusher;
+import io.cairn.kernel.state.State;
+import io.cairn.kernel.state.StatePublisher;
+import io.cairn.kernel.state.StateStore;
+import io.cairn.kernel.state.StoredNumbers;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageView;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the image of the key index recent, within bounds on disk space and write rate.
+ *
+ * <p>The decisions rest on the <em>scan cost</em> of the store, an estimate of the time that a
+ * start without an image takes. Its unit is the time to read one byte of the engine, about a
+ * nanosecond. A store with a low cost has no image. Otherwise an image is due if there is none, if
+ * the cost has grown by a fraction since the last one, or after a compaction, because the next
+ * compaction may overtake the image.
+ *
+ * <p><b>Threads.</b> The work runs on a dedicated lane, in steps. The lock of this object lets
+ * {@link #stop} take over between two steps.
+ */
+@ThreadSafe
+public final class ImageKeeper {
+  /** The scan cost of a byte of the index. A short key takes 16 bytes and half a microsecond. */
+  private static final long COST_PER_INDEX_BYTE = 32;
+
+  /** The least scan cost of a store with an image. An image is removed at half this cost. */
+  private static final int COST_MIN_MIB = 256;
+
+  /** An image is renewed when the cost has grown by this fraction, and by the minimum below. */
+  private static final long GROWTH_DIVISOR = 64;
+
+  private static final int GROWTH_MIN_MIB = 32;
+
+  /** The disk space that an image never takes. The log and the engine need it more. */
+  private static final long FREE_BYTES_MIN = 256L << 20;
+
+  private static final long CHECK_NANOS = 2_000_000_000L;
+
+  /** The least pause between two images. */
+  private static final long PAUSE_NANOS_MIN = 10_000_000_000L;
+
+  /** The pause for each byte of an image, which limits the average rate to 8 MB per second. */
+  private static final long PAUSE_NANOS_PER_BYTE = 125;
+
+  private static final long FAILURE_PAUSE_NANOS = 300_000_000_000L;
+
+  /** Each step is synced, so that a sync of the log never waits for more than this many frames. */
+  private static final int FRAMES_PER_STEP = 2;
+
+  private record Subject(StateStore store, ImageLocation location) {}
+
+  @FunctionalInterface
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  private final StatePublisher states;
+  private final EngineFlusher flusher;
+  private final Scheduler scheduler;
+  private final Lane lane;
+  private final TimeSource time;
+  private final EventLog log;
+  private final Disk disk;
+
+  // Replaced by the apply lane when a snapshot is installed, and read by the lane of this class.
+  private volatile Subject subject;
+
+  // Guarded by this.
+  private @Nullable ImageHeader image;
+  private @Nullable ImageWriter writer;
+  private long pausedUntilNanos;
+  private boolean isStopped;
+
+  /**
+   * Prepares to keep the image of the published store.
+   *
+   * @param home must have a location for images
+   * @param loaded the image from which the index was loaded; null if there is none
+   */
+  public ImageKeeper(
+      EngineHome home,
+      ImageLoader.@Nullable Loaded loaded,
+      StatePublisher states,
+      EngineFlusher flusher,
+      Scheduler scheduler,
+      TimeSource time,
+      EventLog log) {
+    this.states = states;
+    this.flusher = flusher;
+    this.scheduler = scheduler;
+    this.lane = scheduler.lane("index-image");
+    this.time = time;
+    this.log = log;
+    this.subject = new Subject(states.state().store(), home.imageLocation().orElseThrow());
+    this.disk = subject.location().disk();
+    this.image = loaded == null ? null : loaded.header();
+    this.pausedUntilNanos = time.nanos();
+    states.listen((before, after) -> {
+      if (after.store() != before.store()) {
+        subject = new Subject(after.store(), home.imageLocation().orElseThrow());
+      }
+    });
+  }
+
+  /** Starts to check periodically whether an image is due. */
+  public void start() {
+    after(Scale.nanos(CHECK_NANOS), this::check);
+  }
+
+  /**
+   * Stops the periodic work, and writes an image if one is due. The engine must hold everything
+   * that was applied. This image is not synced, because its checksums reveal a loss.
+   */
+  public synchronized void stop() {
+    isStopped = true;
+    attempt(() -> {
+      discard();
+      removeIfUseless();
+      ImageWriter last = beginIfDue();
+      if (last != null) {
+        ImageWriter.Progress progress = writeFrames(last, Integer.MAX_VALUE);
+        complete(last, progress == ImageWriter.Progress.COMPLETE ? last.writeHeader() : null);
+      }
+    });
+  }
+
+  private void check() throws IOException {
+    start();
+    if (writer == null) {
+      removeIfUseless();
+      ImageWriter next = time.nanos() - pausedUntilNanos >= 0 ? beginIfDue() : null;
+      if (next != null) {
+        step(next);
+      }
+    }
+  }
+
+  private void removeIfUseless() throws IOException {
+    ImageHeader present = image;
+    if (present != null
+        && (!present.owner().equals(subject.location().owner())
+            || present.isOvertakenBy(states.state().compactRevision())
+            || scanCost() < scaled(COST_MIN_MIB) / 2
+            || !hasSpaceFor(0))) {
+      image = null;
+      ImageLoader.remove(disk, log);
+    }
+  }
+
+  private @Nullable ImageWriter beginIfDue() throws IOException {
+    Subject current = subject;
+    State state = states.state();
+    long cost = scanCost();
+    if (state.store() == current.store()
+        && isDue(state, cost)
+        && isFreed(state)
+        && hasSpaceFor(state.store().index().publishedBytes())) {
+      writer = new ImageWriter(states, state, current.location(), cost);
+    }
+    return writer;
+  }
+
+  private boolean isDue(State state, long cost) {
+    ImageHeader present = image;
+    return cost >= scaled(COST_MIN_MIB)
+        && (present == null
+            || present.compacted() != state.compactRevision()
+            || cost - present.scanCost()
+                >= Math.max(scaled(GROWTH_MIN_MIB), cost / GROWTH_DIVISOR));
+  }
+
+  /** Whether compaction has nothing left to free, in the index and in the engine. */
+  private static boolean isFreed(State state) {
+    try (StorageView view = state.store().tryView()) {
+      return view != null && StoredNumbers.of(view).compacted() == state.compactRevision();
+    }
+  }
+
+  private long scanCost() {
+    return flusher.engine().size().inUseBytes()
+        + COST_PER_INDEX_BYTE * states.state().store().index().publishedBytes();
+  }
+
+  /**
+   * Converts a cost to bytes. It is scaled twice, because a simulated index has only a few pages.
+   */
+  private static long scaled(int mebibytes) {
+    return Scale.bytes((long) Scale.count(mebibytes) << 20);
+  }
+
+  private boolean hasSpaceFor(long bytes) throws IOException {
+    return disk.freeBytes() - bytes >= Scale.bytes(FREE_BYTES_MIN);
+  }
+
+  /** Writes and syncs some frames, and then leaves the disk to others for the same time. */
+  private void step(ImageWriter current) throws IOException {
+    long begunNanos = time.nanos();
+    switch (writeFrames(current, FRAMES_PER_STEP)) {
+      case MORE -> {
+        current.sync();
+        after(time.nanos() - begunNanos, () -> step(current));
+      }
+      case COMPLETE -> {
+        // An image that is ahead of the engine after a crash would be useless.
+        var _ = flusher.flushDurably().thenRun(() -> after(0, () -> finish(current)));
+      }
+      case OBSOLETE -> discard();
+    }
+  }
+
+  private ImageWriter.Progress writeFrames(ImageWriter current, int frames) throws IOException {
+    ImageWriter.Progress progress = ImageWriter.Progress.MORE;
+    for (int i = 0; i < frames && progress == ImageWriter.Progress.MORE; i++) {
+      if (!hasSpaceFor(0)) {
+        throw new IOException("the disk is nearly full");
+      }
+      progress = current.writeFrame();
+    }
+    return progress;
+  }
+
+  private void finish(ImageWriter current) throws IOException {
+    ImageHeader header = current.writeHeader();
+    current.sync();
+    complete(current, header);
+  }
+
+  private void complete(ImageWriter current, @Nullable ImageHeader header) throws IOException {
+    if (header == null) {
+      discard();
+      return;
+    }
+    current.rename();
+    image = header;
+    endWriting(current);
+    log.info(
+        "saved an image of the key index",
+        field("image-rev", header.from()),
+        field("size-bytes", current.bytes()));
+  }
+
+  private void discard() throws IOException {
+    ImageWriter current = writer;
+    if (current != null) {
+      endWriting(current);
+      current.discard();
+    }
+  }
+
+  private void endWriting(ImageWriter current) {
+    writer = null;
+    pausedUntilNanos =
+        time.nanos()
+            + Scale.nanos(Math.max(PAUSE_NANOS_MIN, current.bytes() * PAUSE_NANOS_PER_BYTE));
+  }
+
+  private void after(long delayNanos, Work work) {
+    var _ = scheduler.after(delayNanos, lane, () -> runUnlessStopped(work));
+  }
+
+  private synchronized void runUnlessStopped(Work work) {
+    if (!isStopped) {
+      attempt(work);
+    }
+  }
+
+  /** Runs {@code work}. A failure of the engine is reported by the parts that depend on it. */
+  private void attempt(Work work) {
+    try {
+      work.run();
+    } catch (IOException | StorageException failure) {
+      log.warn(
+          "cannot save an image of the key index, so the next start may take longer; check the"
+              + " disk",
+          field("path", ImageLocation.TEMPORARY),
+          field("error", String.valueOf(failure.getMessage())));
+      if (writer != null) {
+        attempt(this::discard);
+      }
+      pausedUntilNanos = time.nanos() + Scale.nanos(FAILURE_PAUSE_NANOS);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.index;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the leaves of an index in key order, a piece at a time, for {@link LeafDecoder}.
+ *
+ * <p>Each piece is read from the state that is newest at that time, because a view that stays open
+ * keeps every page that the writer replaces. So each leaf is encoded as of a different revision.
+ * The index must not be compacted between the first piece and the last. Without compaction a leaf
+ * may split, but it never merges with another, and history records and the tails of long keys stay
+ * where they are. So the position of the encoder is valid in every later state.
+ *
+ * <p>The encoding is a sequence of items, none of which spans two pieces. A leaf is followed by the
+ * items of its rows, in the order of the rows: first the tail of a long key, then the history.
+ *
+ * <table>
+ *   <caption>Items</caption>
+ *   <tr><th>leaf</th><td>the page without its free space: header and rows, then the key heap</td></tr>
+ *   <tr><th>tail</th><td>a page of the tail, without its link</td></tr>
+ *   <tr><th>history record</th><td>main revision, create revision, version, and twice the sub
+ *     revision plus one if an older record follows; each as a variable-length integer</td></tr>
+ * </table>
+ */
+@OnLane("owner")
+public final class LeafEncoder {
+  /** Identifies the encoding, which includes the layout of {@link Page}. */
+  public static final int VERSION = 1;
+
+  /** The size of the largest item. */
+  public static final int ITEM_BYTES_MAX = Page.SIZE;
+
+  private final PageSlab slab;
+
+  /** A copy of the current leaf, because the writer may replace the original between two pieces. */
+  private final PageMemory leaf = new PageMemory(MemorySegment.ofArray(new byte[Page.SIZE]));
+
+  /** The lower bound of the next leaf; null after the last leaf. */
+  private @Nullable Bytes fence = Bytes.EMPTY;
+
+  private int nextRow;
+  private int tailPage;
+  private int tailBytes;
+  private int chain;
+
+  /** Starts before the first leaf of {@code index}. */
+  public LeafEncoder(KeyIndex index) {
+    this.slab = index.slab();
+  }
+
+  /**
+   * Appends at least one item, and continues while {@code out} has space for the largest item.
+   *
+   * @param view a state of the index, not older than the state of the previous call
+   * @param out a buffer with an array and at least {@link #ITEM_BYTES_MAX} bytes remaining
+   * @return false if the whole index has been encoded; then the call may have appended nothing
+   */
+  public boolean encode(IndexView view, ByteBuffer out) {
+    while (out.remaining() >= ITEM_BYTES_MAX) {
+      if (tailPage != 0) {
+        encodeTailPage(out);
+      } else if (chain != 0) {
+        encodeRecord(out);
+      } else if (nextRow < Page.count(leaf, 0)) {
+        long row = Page.row(leaf, 0, nextRow++);
+        tailPage = PageKeys.tailPage(leaf, 0, row);
+        tailBytes = PageKeys.tailLength(leaf, 0, row);
+        chain = Page.link(leaf, 0, row);
+      } else if (fence != null) {
+        encodeLeaf(Tree.place(slab, view.root().page(), fence), out);
+      } else {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void encodeLeaf(Tree.Place place, ByteBuffer out) {
+    slab.memory(place.leaf()).copy(PageSlab.base(place.leaf()), leaf, 0, Page.SIZE);
+    fence = place.fence();
+    nextRow = 0;
+    int count = Page.count(leaf, 0);
+    if (count > 0) {
+      append(leaf, 0, (int) Page.row(leaf, 0, count), out);
+      append(leaf, Page.heap(leaf, 0), Page.HEAP_END - Page.heap(leaf, 0), out);
+    }
+  }
+
+  private void encodeTailPage(ByteBuffer out) {
+    int length = Math.min(tailBytes, OverflowKeys.PER_PAGE);
+    append(slab.memory(tailPage), PageSlab.base(tailPage) + OverflowKeys.HEADER, length, out);
+    tailBytes -= length;
+    tailPage = OverflowKeys.next(slab, tailPage);
+  }
+
+  private void encodeRecord(ByteBuffer out) {
+    int older = HistoryPages.link(slab, chain);
+    appendNumber(HistoryPages.main(slab, chain), out);
+    appendNumber(HistoryPages.create(slab, chain), out);
+    appendNumber(HistoryPages.version(slab, chain), out);
+    appendNumber(2L * HistoryPages.sub(slab, chain) + (older == 0 ? 0 : 1), out);
+    chain = older;
+  }
+
+  @SuppressWarnings("ByteBufferBackingArray") // The offset is taken into account.
+  private static void append(PageMemory memory, long at, int length, ByteBuffer out) {
+    memory.read(at, out.array(), out.arrayOffset() + out.position(), length);
+    out.position(out.position() + length);
+  }
+
+  /** Appends seven bits per byte, the lowest first; the high bit says that more bytes follow. */
+  private static void appendNumber(long number, ByteBuffer out) {
+    long rest = number;
+    for (; rest >>> 7 != 0; rest >>>= 7) {
+      out.put((byte) (rest | 0x80));
+    }
+    out.put((byte) rest);
+  }
+}
