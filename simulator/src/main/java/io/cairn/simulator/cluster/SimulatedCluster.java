@@ -17,6 +17,7 @@ import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Member;
 import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class SimulatedCluster {
   private final RaftDecisions raftDecisions =
       new RaftDecisions(wrong -> found(new InvariantFailure(wrong.promise(), wrong.what())));
   private final KernelDecisions kernelDecisions = new KernelDecisions(this);
+  private final Rejoins rejoins = new Rejoins(this);
   private final RightsHistory rights;
   private final Map<Long, SimulatedMember> members = new TreeMap<>();
   private final List<Long> founders = new ArrayList<>();
@@ -112,6 +114,11 @@ public final class SimulatedCluster {
     return kernelDecisions;
   }
 
+  /** The members that return under new ids. */
+  public Rejoins rejoins() {
+    return rejoins;
+  }
+
   /** The permissions of users, as the log defines them. */
   public RightsHistory rights() {
     return rights;
@@ -151,7 +158,9 @@ public final class SimulatedCluster {
     if (founders.equals(List.of(member.id()))) {
       return false;
     }
-    return members.values().stream()
+    Collection<SimulatedMember> others =
+        rejoins.isEnabled() ? rejoins.listCurrent() : members.values();
+    return others.stream()
         .allMatch(other -> other == member || other.log().knowsDirectoryOf(member.id()));
   }
 

@@ -2,6 +2,7 @@
 package io.cairn.simulator.cluster;
 
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.cluster.JoinMode;
 import io.cairn.simulator.environment.MemberLife;
 import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.parts.KnownLog;
@@ -40,6 +41,7 @@ public final class SimulatedMember {
   private final Rng rng;
   private final SimulatedDirectory directory;
   private final ImpendingPowerCut powerCut;
+  private final SimulatedRejoin rejoin;
   private final LogInvariants.Watched log;
   private final StatusObserver statusObserver;
   private final SimulatedRebuild rebuild;
@@ -70,6 +72,7 @@ public final class SimulatedMember {
     this.rng = rng;
     this.directory = new SimulatedDirectory(name, queue, cluster.storageOf(id), rng.split("disk"));
     this.powerCut = new ImpendingPowerCut(queue, name, disk());
+    this.rejoin = new SimulatedRejoin(cluster, this, joinedMembers, rng.split("rejoin"));
     this.log = cluster.logs().watch(this);
     this.rebuild = new SimulatedRebuild(cluster, this, directory, rng.split("rebuild"));
     this.statusObserver = new StatusObserver(cluster, this);
@@ -90,6 +93,15 @@ public final class SimulatedMember {
   public boolean isUp() {
     MemberLife running = life;
     return running != null && running.isAlive() && kernel != null;
+  }
+
+  /** Whether a process runs that has lost its log and asks for a new id. It is not up. */
+  public boolean isRejoining() {
+    return rejoin.isRunning();
+  }
+
+  SimulatedRejoin rejoin() {
+    return rejoin;
   }
 
   /** Whether the member has been removed from the cluster and has stopped. */
@@ -276,7 +288,7 @@ public final class SimulatedMember {
 
   /** Starts a process on the data that the previous process left. */
   public void start() {
-    if (isUp() || lacksWitness()) {
+    if (isUp() || cluster.rejoins().isReplaced(this) || (lacksWitness() && !rejoin.needsNewId())) {
       return;
     }
     clearAway();
@@ -288,7 +300,7 @@ public final class SimulatedMember {
         new MemberLife(queue, name, machine, rng.split("life " + boots), new LifeObserver());
     life = started;
     cluster.reached().count(boots == 1 ? "first starts" : "restarts");
-    started.enter(() -> open(started));
+    started.enter(() -> rejoin.run(started, () -> open(started)));
   }
 
   /** Cleans up after a process that died during a disk operation, if that has not been done yet. */
@@ -312,6 +324,7 @@ public final class SimulatedMember {
       consensus = server.consensus();
       Kernel opened = server.kernel();
       kernel = opened;
+      opened.enableJoins(cluster.rejoins().isEnabled() ? JoinMode.VOTER : JoinMode.MANUAL);
       cluster.invariants().recovered(this, opened.published().state());
       rebuild.opened(opened);
       rebuild.started(opened, opened.start());
@@ -451,6 +464,7 @@ public final class SimulatedMember {
       }
       directory.remembersRefusal(); // The member has recorded that it is refused.
     }
+    rejoin.exited(reason);
     // Clean up later, because the code of the process is still on the stack.
     MemberLife ended = life;
     queue.after(
@@ -478,6 +492,7 @@ public final class SimulatedMember {
 
   private void logged(String message, EventLog.Field... fields) {
     cluster.reached().count("log: " + message);
+    rejoin.logged(message);
     if (message.startsWith("members have different data")) {
       cluster.found(
           new InvariantFailure(

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,8 @@ final class NetworkEnd implements PeerNetwork {
   private Gate gate = (_, _, _) -> null;
   private Supplier<Bytes> evidence = () -> Bytes.EMPTY;
   private @Nullable Supplier<Bytes> description;
+  private @Nullable JoinResponder joinResponder;
+  private String certifiedUrl = "";
 
   NetworkEnd(SimulatedNetwork network, long member, long incarnation, long boot, MemberLife life) {
     this.network = network;
@@ -397,20 +400,54 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   @Override
+  public void respondToJoins(JoinResponder responding) {
+    joinResponder = responding;
+  }
+
+  void certifyFor(String url) {
+    certifiedUrl = url;
+  }
+
+  @Override
   public CompletionStage<Bytes> ask(String url, long timeoutNanos) {
-    CompletableFuture<Bytes> answer = new CompletableFuture<>();
-    network.queue.after(timeoutNanos, "ask timeout", () -> life.enter(() -> fail(answer, 0)));
+    return call(
+        url,
+        timeoutNanos,
+        other ->
+            other.description == null
+                ? new CompletableFuture<>()
+                : CompletableFuture.completedFuture(other.description.get()));
+  }
+
+  @Override
+  public CompletionStage<Bytes> askToJoin(String url, Bytes request, long timeoutNanos) {
+    return call(
+        url,
+        timeoutNanos,
+        other ->
+            other.joinResponder == null
+                ? new CompletableFuture<>()
+                : other.joinResponder.respond(certifiedUrl::equals, request));
+  }
+
+  /** Has the process at {@code url} serve a request that needs no connection between members. */
+  private CompletionStage<Bytes> call(
+      String url, long timeoutNanos, Function<NetworkEnd, CompletionStage<Bytes>> serve) {
+    CompletableFuture<Bytes> result = new CompletableFuture<>();
+    network.queue.after(timeoutNanos, "ask timeout", () -> life.enter(() -> fail(result, 0)));
     Long listener = network.listeners.get(url);
     NetworkEnd other = listener == null ? null : network.ends.get(listener);
     if (other != null && other.life.isAlive() && network.passes(member, other.member)) {
-      Supplier<Bytes> describing = other.description;
-      if (describing != null) {
-        network.queue.after(
-            network.delay(network.wireOf(member, other.member)),
-            "ask",
-            () -> other.life.enter(() -> other.answer(this, answer, describing.get(), null)));
-      }
+      network.queue.after(
+          network.delay(network.wireOf(member, other.member)),
+          "ask",
+          () ->
+              other.life.enter(() ->
+                  serve
+                      .apply(other)
+                      .whenComplete(
+                          (message, failure) -> other.answer(this, result, message, failure))));
     }
-    return answer;
+    return result;
   }
 }

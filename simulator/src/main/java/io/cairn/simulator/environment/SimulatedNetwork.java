@@ -89,7 +89,22 @@ public final class SimulatedNetwork {
 
   /** Places an added member on the machine with this number. */
   public void listen(long number, long member) {
-    listeners.put(urlOf(number), member);
+    listen(urlOf(number), member);
+  }
+
+  /** Places a member at a URL. */
+  public void listen(String url, long member) {
+    listeners.put(url, member);
+  }
+
+  /**
+   * The endpoint of a process without an id, which no other process can reach. It uses the wires of
+   * {@code formerId}, and has a certificate for {@code url}.
+   */
+  public PeerNetwork callerOn(long formerId, String url, MemberLife life) {
+    NetworkEnd end = new NetworkEnd(this, formerId, 0, 0, life);
+    end.certifyFor(url);
+    return end;
   }
 
   /** Sets the default properties. */

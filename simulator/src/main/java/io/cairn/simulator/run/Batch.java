@@ -67,6 +67,7 @@ public final class Batch {
           "leases expired under a later leader",
           "leases promised",
           "members added",
+          "members that rejoined",
           "members that stopped because of their disk",
           "messages late from a broken connection",
           "messages lost",

@@ -89,6 +89,9 @@ public sealed interface Fault {
   /** The directory of a member that is down is replaced by its earlier copy. */
   record RollBack(long member) implements Fault {}
 
+  /** All members run with {@code --auto-rejoin} from their first start, whatever the moment. */
+  record AutoRejoin() implements Fault {}
+
   /** Sets the free space of a disk; negative for unlimited. */
   record Room(long member, long bytes) implements Fault {}
 
@@ -169,6 +172,7 @@ public sealed interface Fault {
       case Disk disk -> disk.syncErrors() + disk.writeErrors() > 0 ? Kind.BAD_DISK : Kind.SLOW_DISK;
       case Rot _, Spoil _, Wipe _, Copy _, RollBack _ -> Kind.ROT;
       case Room _ -> Kind.FULL_DISK;
+      case AutoRejoin _ -> Kind.ROT;
       case Transfer _ -> Kind.TRANSFER;
       case Change _ -> Kind.CHANGE;
       case Defragment _ -> Kind.DEFRAGMENT;
@@ -201,6 +205,7 @@ public sealed interface Fault {
       case Wipe f -> "wipe " + f.member();
       case Copy f -> "copy " + f.member();
       case RollBack f -> "roll-back " + f.member();
+      case AutoRejoin _ -> "auto-rejoin";
       case Room f -> "room " + f.member() + " " + f.bytes();
       case Transfer f -> "transfer " + f.to();
       case Change f -> "change " + f.what() + " " + f.member();
@@ -236,6 +241,7 @@ public sealed interface Fault {
       case "roll-back" -> new RollBack(at(words, 1));
       case "rot" -> new Rot(at(words, 1), (int) at(words, 2));
       case "spoil" -> new Spoil(at(words, 1), (int) at(words, 2));
+      case "auto-rejoin" -> new AutoRejoin();
       case "room" -> new Room(at(words, 1), at(words, 2));
       case "transfer" -> new Transfer(at(words, 1));
       case "defragment" -> new Defragment(at(words, 1));

@@ -64,6 +64,7 @@ final class Nemesis {
   /** Cancels all further faults. */
   void end() {
     over = true;
+    cluster.rejoins().endFaults();
   }
 
   private @Nullable SimulatedMember find(long number) {
@@ -71,7 +72,8 @@ final class Nemesis {
       return cluster.leader();
     }
     Long id = joined.getOrDefault(number, number);
-    return cluster.members().get(id);
+    SimulatedMember first = cluster.members().get(id);
+    return first == null ? null : cluster.rejoins().latest(first);
   }
 
   private void strike(Fault fault) {
@@ -80,7 +82,7 @@ final class Nemesis {
     switch (fault) {
       case Fault.Crash(long number, boolean power) -> {
         SimulatedMember member = find(number);
-        if (member != null && member.isUp()) {
+        if (member != null && (member.isUp() || member.isRejoining())) {
           member.crash(power);
         }
       }
@@ -161,7 +163,7 @@ final class Nemesis {
       }
       case Fault.Rot(long number, int perMille) -> {
         SimulatedMember member = find(number);
-        if (member != null && mayBeDamaged(member) && member.rot(perMille)) {
+        if (member != null && mayLoseLog(member) && member.rot(perMille)) {
           coverageCounters.count("bits flipped");
         }
       }
@@ -173,7 +175,7 @@ final class Nemesis {
       }
       case Fault.Wipe(long number) -> {
         SimulatedMember member = find(number);
-        if (member != null && mayBeDamaged(member) && cluster.knowsDirectoryOf(member)) {
+        if (member != null && mayLoseLog(member) && cluster.knowsDirectoryOf(member)) {
           member.wipe();
           coverageCounters.count("directories wiped");
         }
@@ -194,6 +196,7 @@ final class Nemesis {
           coverageCounters.count("directories rolled back" + (again ? " again" : ""));
         }
       }
+      case Fault.AutoRejoin _ -> {} // The option is set before the members start.
       case Fault.Transfer(long to) -> {
         SimulatedMember leader = cluster.leader();
         SimulatedMember target = find(to);
@@ -231,6 +234,13 @@ final class Nemesis {
     return cluster.invariants().configuration().voters().size() > 2
         && cluster.members().values().stream()
             .noneMatch(member -> member.isDamaged() || member.isSpoiled());
+  }
+
+  /** Members that rejoin make the cluster whole again, so further members may be damaged. */
+  private boolean mayLoseLog(SimulatedMember member) {
+    return cluster.rejoins().isEnabled()
+        ? cluster.rejoins().mayLoseLog(member)
+        : mayBeDamaged(member);
   }
 
   private static void restart(@Nullable SimulatedMember member) {

@@ -172,7 +172,7 @@ final class Repairs {
     return ids.stream()
         .filter(id -> {
           SimulatedMember member = cluster.members().get(id);
-          return member == null || !member.isDamaged();
+          return member == null ? !cluster.rejoins().isDrawn(id) : !member.isDamaged();
         })
         .toList();
   }

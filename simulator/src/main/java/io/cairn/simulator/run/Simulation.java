@@ -195,6 +195,9 @@ public final class Simulation {
 
   // Phase (a): inject faults.
   private void faults() {
+    if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.AutoRejoin)) {
+      cluster.rejoins().enable();
+    }
     cluster.start();
     for (int i = 1; i <= plan.clients(); i++) {
       LoadClient client =
@@ -353,6 +356,16 @@ public final class Simulation {
     cluster.outside().heal();
     cluster.network().heal();
     List<SimulatedMember> repaired = new ArrayList<>();
+    if (cluster.rejoins().isEnabled()) {
+      await(
+          "L9",
+          "members that have lost their logs do not return as voters",
+          400,
+          () -> {
+            var _ = repairs.repairAllMembers(repaired);
+            return cluster.rejoins().haveAllReturned();
+          });
+    }
     await("L4", "members do not agree", 400, () -> agree(repairs.repairAllMembers(repaired)));
     if (plan.mix().leaseSeconds() <= Mix.LEASE_SECONDS) {
       await(

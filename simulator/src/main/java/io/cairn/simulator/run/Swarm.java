@@ -65,6 +65,37 @@ public final class Swarm {
 
   /** The plan of a seed. */
   public static Plan plan(long seed) {
+    Plan plan = planWithoutRejoins(seed);
+    Rng dice = new SplitMixRng(seed).split("lost logs");
+    boolean isSuited =
+        plan.millis() == SHORT_MILLIS
+            && plan.members() >= 3
+            && !Plan.leaveMembersHealthy(plan.faults());
+    // Only a cluster of five survives two losses at the same time.
+    return isSuited && dice.below(plan.members() == 5 ? 2 : 4) == 0
+        ? withLostLogs(plan, dice)
+        : plan;
+  }
+
+  /** Returns the plan with members that lose their logs and rejoin, often two at the same time. */
+  public static Plan withLostLogs(Plan plan, Rng dice) {
+    List<Fault.Timed> faults = new ArrayList<>(plan.faults());
+    faults.add(new Fault.Timed(0, new Fault.AutoRejoin()));
+    for (long at = 1_500L + dice.below(2_000); at < plan.millis(); at += 500 + dice.below(3_000)) {
+      for (int victims = 1 + dice.below(2); victims > 0; victims--) {
+        long member = 1L + dice.below(plan.members());
+        Fault loss =
+            dice.below(4) == 0 ? new Fault.Rot(member, dice.below(1000)) : new Fault.Wipe(member);
+        faults.add(new Fault.Timed(at, new Fault.Crash(member, dice.below(2) == 0)));
+        faults.add(new Fault.Timed(at + 10, loss));
+        faults.add(new Fault.Timed(at + 20 + dice.below(500), new Fault.Restart(member)));
+      }
+    }
+    faults.sort(Comparator.comparingLong(Fault.Timed::atMillis));
+    return plan.withFaults(faults);
+  }
+
+  private static Plan planWithoutRejoins(long seed) {
     Rng rng = new SplitMixRng(seed);
     Rng shape = rng.split("shape");
     int members = new int[] {1, 2, 3, 3, 3, 3, 3, 5, 5, 4}[shape.below(10)];

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.simulator.cluster;
+
+import io.cairn.kernel.cluster.Joiner;
+import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.environment.OnLane;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Tracks the members that return under new ids, and checks R1 and R2. */
+@OnLane("simulation")
+public final class Rejoins {
+  /** New ids count from here, so that traces are easy to read. */
+  private static final long FIRST_ID = 1_000;
+
+  private final SimulatedCluster cluster;
+
+  /** The member that has taken over the machine of a member, by the id of the latter. */
+  private final Map<Long, SimulatedMember> successors = new TreeMap<>();
+
+  /** The damaged members whose other faults have ended. */
+  private final Set<Long> repaired = new TreeSet<>();
+
+  private long nextId = FIRST_ID;
+  private boolean isEnabled;
+  private boolean areFaultsOver;
+
+  Rejoins(SimulatedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Gives all members the option {@code --auto-rejoin}. It must be called before they start. */
+  public void enable() {
+    isEnabled = true;
+  }
+
+  /** Whether the members have the option. */
+  public boolean isEnabled() {
+    return isEnabled;
+  }
+
+  /** Stops crashing callers and leaders in the middle of a join. */
+  public void endFaults() {
+    areFaultsOver = true;
+  }
+
+  boolean areFaultsOver() {
+    return areFaultsOver;
+  }
+
+  long drawId() {
+    return nextId++;
+  }
+
+  /**
+   * Whether a joining process has drawn {@code id}. No operator starts a member with such an id.
+   */
+  public boolean isDrawn(long id) {
+    return id >= FIRST_ID && id < nextId;
+  }
+
+  /** The member that now runs on the machine of {@code member}. */
+  public SimulatedMember latest(SimulatedMember member) {
+    SimulatedMember next = successors.get(member.id());
+    return next == null ? member : latest(next);
+  }
+
+  boolean isReplaced(SimulatedMember member) {
+    return successors.containsKey(member.id());
+  }
+
+  /**
+   * Whether {@code member} may lose its log now. It must be down, and must have served before. A
+   * majority of the voters must keep their logs.
+   */
+  public boolean mayLoseLog(SimulatedMember member) {
+    List<Long> voters = cluster.invariants().configuration().voters();
+    List<SimulatedMember> damaged =
+        listCurrent().stream().filter(each -> each.isDamaged() || each.isSpoiled()).toList();
+    return !member.isUp()
+        && !damaged.contains(member)
+        && member.rejoin().hasPublished()
+        && (voters.contains(member.id()) || isDrawn(member.id()))
+        && 2 * (damaged.size() + 1) < voters.size()
+        // A member that joins later could not detect an older copy.
+        && damaged.stream().noneMatch(SimulatedMember::isRolledBack);
+  }
+
+  /** The started members of the newest configuration. */
+  List<SimulatedMember> listCurrent() {
+    Configuration newest = cluster.invariants().configuration();
+    return cluster.members().values().stream()
+        .filter(each -> newest.isVoter(each.id()) || newest.learners().contains(each.id()))
+        .toList();
+  }
+
+  /** Starts an empty directory with the admitted id on the machine of {@code former}. */
+  void succeed(SimulatedMember former, Joiner.Ids ids) {
+    if (cluster.members().containsKey(ids.memberId())) {
+      cluster.found(
+          new InvariantFailure("R1", former + " returns under the used id " + ids.memberId()));
+      return;
+    }
+    cluster.reached().count("members that rejoined");
+    SimulatedMember successor = cluster.add(ids.memberId(), ids.members());
+    successors.put(former.id(), successor);
+    cluster.network().listen(former.rejoin().url(), successor.id());
+    successor.start();
+  }
+
+  void checkOneAtATime() {
+    List<Long> joining =
+        cluster.invariants().configuration().learners().stream().filter(this::isDrawn).toList();
+    if (joining.size() > 1) {
+      cluster.found(new InvariantFailure("R2", "members " + joining + " join at the same time"));
+    }
+  }
+
+  /** Whether every member that has lost its log is a voter again. Starts those that are down. */
+  public boolean haveAllReturned() {
+    boolean all = cluster.invariants().configuration().learners().isEmpty();
+    for (SimulatedMember member : List.copyOf(cluster.members().values())) {
+      if (!member.isDamaged() || member.isRemoved() || isReplaced(member)) {
+        continue;
+      }
+      if (repaired.add(member.id()) || !(member.isUp() || member.isRejoining())) {
+        member.repair();
+      }
+      all &= !member.rejoin().needsNewId() && !(member.isUp() && member.hasForgotten());
+    }
+    return all;
+  }
+}
