@@ -333,15 +333,22 @@ public final class Server {
             origin -> rejoin.warnAboutOptions(origin, kernel.members().membership().members()));
     kernel.enableJoins(rejoin.mode());
     if (rejoin.isEnabled()) {
-      parts.consensus().whenLogIsLost(loss::complete);
+      parts.consensus().whenLogIsLost(this::takeOverLoss);
     }
     return kernel.start();
   }
 
-  /**
-   * Fails if other members have shown that this directory is outdated. From now on, such a proof
-   * terminates the process, and the next process finds the refusal in the directory.
-   */
+  /** Fails the start, or else restarts the process. The refusal is recorded in the directory. */
+  private boolean takeOverLoss(ConsensusException found) {
+    if (loss.complete(found)) {
+      return true;
+    }
+    exit.restartIfAllowed(
+        "other members refuse this data directory; restarting the process to rejoin");
+    return false;
+  }
+
+  /** Fails if other members have shown during the start that this directory is outdated. */
   private void requireLogKept(MemberNetwork network) throws StartException {
     if (!loss.cancel(false)) {
       throw loss.join();

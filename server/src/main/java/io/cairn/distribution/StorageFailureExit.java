@@ -54,7 +54,7 @@ final class StorageFailureExit implements ProcessExit {
     handOver = bounded;
   }
 
-  /** Lets the process restart itself for a rebuild of the engine while {@code allowed} holds. */
+  /** Lets the process restart itself for a repair while {@code allowed} holds. */
   void restartWhile(BooleanSupplier allowed) {
     mayRestart = allowed;
   }
@@ -79,16 +79,23 @@ final class StorageFailureExit implements ProcessExit {
       first.run();
     }
     // Another lane may have reported the damage that caused this failure in the meantime.
-    if (repairsAtNextStart.test(failure) && mayRestart.getAsBoolean()) {
-      log.info("restarting the process to rebuild the storage engine");
-      try {
-        ProcessRestart.run();
-      } catch (IOException e) {
-        log.error(
-            "cannot restart the process; start the member again", field("error", e.toString()));
-      }
+    if (repairsAtNextStart.test(failure)) {
+      restartIfAllowed("restarting the process to rebuild the storage engine");
     }
     throw halt.fail(message, cause);
+  }
+
+  /** Replaces the process with a new one. Returns only if that is not allowed, or fails. */
+  void restartIfAllowed(String message) {
+    if (!mayRestart.getAsBoolean()) {
+      return;
+    }
+    log.info(message);
+    try {
+      ProcessRestart.run();
+    } catch (IOException e) {
+      log.error("cannot restart the process; start the member again", field("error", e.toString()));
+    }
   }
 
   private static String remedy(StorageException failure) {
