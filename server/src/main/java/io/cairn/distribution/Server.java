@@ -51,7 +51,10 @@ import org.jspecify.annotations.Nullable;
  * disconnects its clients.
  */
 public final class Server {
-  /** The threads of lanes, event loops and native engines. Some of them start late. */
+  /**
+   * The number of threads for lanes, event loops and native engines, including those that start
+   * later.
+   */
   private static final int THREADS = 32;
 
   private final ServerConfig config;

@@ -12,7 +12,7 @@ import java.util.List;
 /** TLS from PEM files, with etcd's options. */
 public final class PemTlsPlugin implements TlsPlugin {
   private static final String OWN_CALLS =
-      "this member never connects to itself, as etcd's gateway does";
+      "unlike etcd's gateway, this member never connects to itself";
 
   @Override
   public PluginDescriptor descriptor() {

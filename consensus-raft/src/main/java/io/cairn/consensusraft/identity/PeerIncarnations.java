@@ -59,7 +59,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** The maximum number of records of members that are not in the configuration. */
   static final int UNKNOWN_MEMBERS_MAX = 64;
 
-  /** A restart count that no directory can reach. */
+  /** A restart count that is higher than any real count. It marks a directory as refused. */
   private static final long DISOWNED = Long.MAX_VALUE;
 
   private final PeerIncarnationsFile file;
@@ -79,7 +79,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** Runs of members in {@link #seen} that were found to have lost data. */
   private final TreeMap<Long, Sender> runsWithLoss = new TreeMap<>();
 
-  /** The restart count with which messages of each member were last accepted. */
+  /** For each member, the restart count in its last accepted message. */
   private final TreeMap<Long, Long> heard = new TreeMap<>();
 
   /** The commit index of this member's own log. */
@@ -152,8 +152,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Checks a handshake with its evidence. The run of an accepted member is recorded, so that no
-   * other run can take its place.
+   * Checks the evidence in a handshake. If the member is accepted, its run is recorded, so that no
+   * other run can replace it.
    */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {

@@ -46,7 +46,7 @@ public sealed interface RaftRequests {
   /** Another lane has finished work with this result. */
   record Outcome(Input input) implements RaftRequests {}
 
-  /** Messages and connection events of other members. */
+  /** Messages and connection events from other members. */
   sealed interface OfMembers extends RaftRequests {}
 
   /**

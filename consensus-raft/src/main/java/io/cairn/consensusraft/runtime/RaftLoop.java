@@ -219,9 +219,9 @@ final class RaftLoop {
   }
 
   /**
-   * Decides which events may wait for the next wake-up: results of applying unless entries are
-   * queued, proposals while they form a batch, reads while a round is in flight. While the member
-   * stops, everything wakes the lane.
+   * Decides which events need not wake the lane: apply results if no entries are queued, proposals
+   * while a batch is forming, and reads while a round is in flight. While the member is stopping,
+   * every event wakes the lane.
    */
   private void rest() {
     boolean mayDefer = stopping == null;
@@ -234,7 +234,7 @@ final class RaftLoop {
 
   /** Called when a heartbeat interval has passed. */
   void tick() {
-    // Events that did not wake the lane are processed now at the latest.
+    // Also process the deferred events that did not wake the lane.
     drain(true);
     if (stopped) {
       return;

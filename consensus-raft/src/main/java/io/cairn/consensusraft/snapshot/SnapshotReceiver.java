@@ -15,9 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The incoming snapshot, of which there is one at most; a leader of a later term replaces an
- * earlier sender. Once it is complete, only the raft lane decides on it, and it is no longer
- * aborted.
+ * Receives snapshots, one at a time. A transfer from the leader of a later term replaces an earlier
+ * transfer. A complete snapshot belongs to the raft lane and can no longer be aborted.
  */
 @OnLane("snapshot")
 final class SnapshotReceiver {
@@ -48,7 +47,7 @@ final class SnapshotReceiver {
   void onBegin(Frame frame, SnapshotMessage.Begin begin) {
     IncomingTransfer current = incomingTransfer;
     if (current != null && current.transfer == begin.transfer()) {
-      // A repeated part: its acknowledgement was lost, or is on its way.
+      // The part is a repetition, because its acknowledgement was lost or is still in flight.
       snapshotMessenger.send(
           frame.from(), new SnapshotMessage.Ready(begin.transfer(), current.resumeFrom));
       return;

@@ -32,8 +32,8 @@ final class SnapshotSender {
   static final int UNACKNOWLEDGED_MAX = 8;
 
   /**
-   * The maximum unacknowledged bytes. Only parts with large values reach it: each part holds at
-   * least one record, and the network's queues drop frames beyond their limit.
+   * The maximum unacknowledged bytes. Only parts with large values reach this limit, since each
+   * part holds at least one record. Beyond it, the network's queues would drop frames.
    */
   static final long UNACKNOWLEDGED_BYTES_MAX = 8 << 20;
 
@@ -64,7 +64,7 @@ final class SnapshotSender {
   private final TreeMap<Long, OutgoingTransfer> transfers = new TreeMap<>();
 
   /**
-   * A sender without transfers.
+   * Creates an idle sender.
    *
    * @param bytesPerSecondMax 0 for no limit
    */

@@ -87,15 +87,14 @@ public final class Recovery {
 
   /**
    * Reads some records while others are still being written to the engine, so that {@link #run} has
-   * less to do. It may be used only without lanes, and only if records are written in order and
-   * never removed, so that nothing before {@code until} changes any more. In the end, no record may
-   * lie beyond the revision that the engine holds.
+   * less to do. This requires a recovery without lanes, and records that are written in order and
+   * never removed. When writing ends, no record may be newer than the engine's stored revision.
    *
    * @param bytesMax the most bytes to read, but at least one record; the next call continues
    * @param witness the same witness as for {@link #run(BiConsumer)}
    */
   public void readAhead(Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {
-    InvariantViolation.check(lanes.isEmpty(), "only one lane reads ahead");
+    InvariantViolation.check(lanes.isEmpty(), "only one lane performs read-ahead");
     Ahead begun = ahead;
     if (begun == null) {
       IndexLoader loader = index.loader(1);

@@ -32,8 +32,8 @@ public interface EngineHome {
 
   /**
    * Records durably that the next engine holds the complete snapshot up to the entry {@code
-   * appliedIndex}; call it after a barrier. From now on a start uses that engine if the log has
-   * recorded the same index.
+   * appliedIndex}. Call it after a barrier. A restart then uses that engine if the log has recorded
+   * the same index.
    */
   void completeNext(long appliedIndex);
 

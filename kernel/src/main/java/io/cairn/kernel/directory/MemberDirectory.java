@@ -46,8 +46,8 @@ public final class MemberDirectory {
   private static final String FORMAT_VERSION = "1";
 
   /**
-   * With less free space, a start removes the data of an interrupted snapshot transfer. The
-   * member's own log and engine need the space more, and the snapshot can be sent again.
+   * If less space than this is free, startup removes the data of an interrupted snapshot transfer.
+   * The member's own log and engine have priority, and the snapshot can be sent again.
    */
   static final long FREE_BYTES_MIN = 128 << 20;
 
@@ -101,7 +101,8 @@ public final class MemberDirectory {
     MemberIdentity identity = new MemberIdentity(backend, clusterId, memberId, incarnation, 0);
     disk.createDirectories(MEMBER);
     disk.syncDirectory("");
-    // FORMAT comes first, so that any other file without it is evidence of a loss.
+    // Write FORMAT first, so that a directory with other files but no FORMAT is known to be
+    // damaged.
     SmallFile.replace(disk, FORMAT, text(identity));
     useFirstEngine();
     return identity;
@@ -152,16 +153,16 @@ public final class MemberDirectory {
   }
 
   /**
-   * Records that nothing depends on the directory, before its parts are removed. Otherwise a start
-   * after an interrupted removal would report them as lost.
+   * Records that the directory holds no state that matters, before its parts are removed. Otherwise
+   * a start after an interrupted removal would report those parts as lost.
    */
   public void markUnstarted(MemberIdentity identity) throws IOException {
     SmallFile.replace(disk, FORMAT, text(identity.withBoot(0)));
   }
 
   /**
-   * Removes all files of a member whose directory nothing depends on; {@link #create} may follow.
-   * The identity is removed last, so that an interrupted call can be repeated.
+   * Removes all files of a member whose state is no longer needed; {@link #create} may follow. The
+   * identity is removed last, so that an interrupted call can be repeated.
    */
   public void forget() throws IOException {
     for (String name : disk.list(MEMBER)) {

@@ -32,22 +32,22 @@ final class HistoryPages {
   private static final int SLOTS = 1 << SLOT_BITS;
   private static final int VERSIONS_PER_WAYPOINT = 16;
 
-  // The first slot of a page has the number of slots in use.
+  // The first slot of a page holds the number of slots in use.
   private static final int AT_USED = 0;
 
-  // The first slot of a record.
+  // The offsets in the first slot of a record.
   private static final int AT_LINK = 0;
   private static final int AT_MAIN = 4;
   private static final int AT_CREATE = 8;
   private static final int AT_PACKED = 12;
 
-  // The second slot of a waypoint.
+  // The offsets in the second slot of a waypoint.
   private static final int AT_VERSION = 16;
   private static final int AT_SUB = 20;
   private static final int AT_PARENT = 24;
   private static final int AT_JUMP = 28;
 
-  // The third slot: the upper halves of the numbers.
+  // The offsets in the third slot, which holds the upper halves of the numbers.
   private static final int AT_MAIN_HIGH = 32;
   private static final int AT_CREATE_HIGH = 36;
   private static final int AT_VERSION_HIGH = 40;
@@ -75,7 +75,9 @@ final class HistoryPages {
     this.discard = discard;
   }
 
-  /** Puts a record on top of the chain {@code link} (0: an empty one) and returns the new chain. */
+  /**
+   * Prepends a record to the chain {@code link} (0 for an empty chain), and returns the new chain.
+   */
   int push(long create, long main, long version, int sub, int link) {
     int slots = slotsFor(create, main, version, sub);
     int id = allocate(slots);

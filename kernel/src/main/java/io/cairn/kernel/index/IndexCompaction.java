@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 @OnLane("apply")
 public final class IndexCompaction {
 
-  /** Chains with more records than this are long. A page has at most about two hundred keys. */
+  /**
+   * A chain with more records than this counts as long. A page has at most about two hundred keys.
+   */
   static final int LONG = 256;
 
   private final PageSlab slab;
@@ -72,8 +74,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Processes the next {@code records} records or a few more (the keys of one page, without their
-   * long chains) and reports what it drops.
+   * Processes about {@code records} records, and reports those that it drops. It may exceed the
+   * number by the keys of one page, not counting their long chains.
    *
    * @return whether anything is left to do
    */
@@ -98,8 +100,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Compacts the leaf that holds {@code from}; returns where the next one begins, or {@code from}
-   * if a long chain comes first.
+   * Compacts the leaf that holds {@code from}. Returns the first key of the next leaf, or {@code
+   * from} if a long chain must be compacted first.
    */
   private @Nullable Bytes compactLeaf(Bytes from, DroppedRecords sink) {
     Tree.Place place = Tree.place(slab, editor.root(), from);
@@ -129,7 +131,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Starts compacting the first long chain of a leaf that loses a record; null if there is none.
+   * Starts compacting the first long chain in a leaf that has a record to drop. Returns null if
+   * there is no such chain.
    */
   private @Nullable LongChain findLongChain(int leaf) {
     PageMemory s = slab.memory(leaf);

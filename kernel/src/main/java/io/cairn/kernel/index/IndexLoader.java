@@ -122,8 +122,6 @@ public final class IndexLoader {
     return merged(attached.runs);
   }
 
-  // ---- merging
-
   private PageRows merged(List<PageRows> runs) {
     return runs.size() == 1 ? runs.getFirst() : merge(runs);
   }
@@ -286,8 +284,6 @@ public final class IndexLoader {
     }
   }
 
-  // ---- partitions
-
   /** Takes the records of a range of revisions. */
   @OnLane("loader")
   public final class Partition implements AutoCloseable {
@@ -318,7 +314,8 @@ public final class IndexLoader {
       InvariantViolation.check(
           main > lastMain || (main == lastMain && sub > lastSub) || lastMain == 0,
           "records are loaded in revision order");
-      InvariantViolation.check(tombstone || version > 0, "a put has a version");
+      InvariantViolation.check(
+          tombstone || version > 0, "the record of a put has a version number");
       lastMain = main;
       lastSub = sub;
       if (tombstone) {

@@ -155,7 +155,7 @@ public final class IndexWriter implements IndexReader {
     long mod = Page.mod(s, b, row);
     int oldSub = Page.sub(s, b, row);
     InvariantViolation.check(
-        mod < main || (mod == main && oldSub < sub), "the revisions of a key ascend");
+        mod < main || (mod == main && oldSub < sub), "the revisions of a key increase");
     return history.push(
         Page.create(s, b, row), mod, Page.version(s, b, row), oldSub, Page.link(s, b, row));
   }

@@ -42,7 +42,10 @@ final class LongChain {
 
   private Phase phase;
 
-  /** The chain of the key when the round began; its records down to {@link #copied} are new. */
+  /**
+   * The key's chain at the start of the round. The records from there down to {@link #copied} are
+   * new.
+   */
   private int chain;
 
   private int copied;
@@ -62,7 +65,7 @@ final class LongChain {
   private int copy;
 
   /**
-   * Begins with a key whose history loses a record.
+   * Starts to compact a key whose history has a record to drop.
    *
    * @param superseded whether the key's newest record is at or below the compact revision
    */
@@ -82,8 +85,8 @@ final class LongChain {
     this.next = chain;
     this.phase = Phase.LIST;
     if (superseded) {
-      // Almost no records stay. Copy them at once, because the key's newest record determines which
-      // others stay, and the writer may push that record onto the chain.
+      // Copy the few surviving records immediately. They depend on the key's newest record, which
+      // the writer may push onto the chain at any time.
       sortOlder(true);
       at = kept.size();
       while (phase != Phase.RELEASE) {
@@ -106,7 +109,7 @@ final class LongChain {
     return phase == Phase.DONE;
   }
 
-  /** Takes up to {@code steps} steps, each with one record, and returns how many it took. */
+  /** Processes up to {@code steps} records, and returns the number processed. */
   int step(int steps, DroppedRecords sink) {
     int taken = 0;
     while (taken < steps && phase != Phase.DONE) {

@@ -2,10 +2,11 @@
 package io.cairn.kernel.index;
 
 /**
- * The tails of long keys: chains of pages, each a link to the next page (4 bytes) and key bytes.
+ * Stores the tails of long keys as chains of pages. Each page holds a link to the next page (4
+ * bytes) and key bytes.
  *
- * <p>A chain is written once and never changed. Exactly one row of the newest tree refers to it;
- * when that row moves to another page, the reference moves with it.
+ * <p>A chain is written once and never changed. Exactly one row of the newest tree refers to it,
+ * and the reference moves with that row.
  */
 final class OverflowKeys {
 

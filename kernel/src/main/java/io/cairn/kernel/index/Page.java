@@ -55,7 +55,7 @@ final class Page {
   /** The bytes of a row that belong to the key. */
   static final int ROW_KEY = 8;
 
-  /** The bytes of a key's start that a row holds itself. */
+  /** The number of leading key bytes that are stored in the row itself. */
   static final int START = 4;
 
   static final int INNER_ROW = ROW_KEY + 12;
@@ -83,8 +83,6 @@ final class Page {
   static final int TAIL_MARK = 0x8000;
 
   private Page() {}
-
-  // ---- header
 
   static void init(PageMemory s, long b, boolean inner, long epoch) {
     s.setLong(b, inner ? 1 : 0);
@@ -164,8 +162,6 @@ final class Page {
   static int used(PageMemory s, long b) {
     return count(s, b) * rowSize(s, b) + HEAP_END - heap(s, b);
   }
-
-  // ---- rows
 
   static long row(PageMemory s, long b, int i) {
     return b + HEADER + (long) i * rowSize(s, b);

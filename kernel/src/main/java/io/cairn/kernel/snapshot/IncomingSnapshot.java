@@ -111,7 +111,8 @@ final class IncomingSnapshot implements SnapshotSink {
     WireCursor in = PartFormat.open(part);
     int kind = (int) in.varint();
     if (stage == 0 ? kind != PartFormat.BEGIN : kind < stage || kind == PartFormat.BEGIN) {
-      throw in.malformed("a part of kind " + kind + " cannot follow a part of kind " + stage);
+      throw in.malformed(
+          "a snapshot part of kind " + kind + " cannot follow a snapshot part of kind " + stage);
     }
     if (survivorsOpen && kind != PartFormat.SURVIVORS) {
       throw in.malformed("the list of records that survived compaction is missing");
@@ -127,7 +128,7 @@ final class IncomingSnapshot implements SnapshotSink {
         }
         end = PartFormat.End.decode(in);
       }
-      default -> throw in.malformed("unknown kind of part '" + kind + "'");
+      default -> throw in.malformed("unknown snapshot part type '" + kind + "'");
     }
     stage = kind;
     bytesSinceBarrier += part.length();

@@ -42,9 +42,9 @@ final class NextEngine {
   private static final int HEADROOM_PERCENT = 10;
 
   /**
-   * Each refusal reduces the required space by the fraction {@code 1 / SHRINKS_BY}. The leader asks
-   * once a second, so the next attempt follows after a quarter of an hour at the latest: the state
-   * of the cluster may have become smaller.
+   * Each refusal reduces the required space by the fraction {@code 1 / SHRINKS_BY}, because the
+   * cluster's data may have shrunk. The leader asks once a second, so a new attempt follows within
+   * a quarter of an hour.
    */
   private static final int SHRINKS_BY = 10_000;
 
@@ -55,9 +55,10 @@ final class NextEngine {
   private final EventLog log;
 
   /**
-   * The committed index at the start of the transfer that left remains; {@link #NONE} if there are
-   * none. While a member needs a snapshot, it commits no later entry. Written by the lanes that
-   * open and remove remains, and by the apply lane, which compares it with each published state.
+   * The commit index at the start of the last interrupted transfer; {@link #NONE} if no such
+   * transfer has left data. A member that needs a snapshot commits no later entry. Written by the
+   * lanes that open and remove that data, and by the apply lane, which compares it with each
+   * published state.
    */
   private final AtomicLong remainsSince = new AtomicLong(NONE);
 
@@ -88,7 +89,7 @@ final class NextEngine {
 
   /** What happens to the engine when a transfer ends without being installed. */
   enum Remains {
-    /** The next transfer resumes in it. */
+    /** The engine is kept, and the next transfer resumes in it. */
     KEPT,
     /** The engine has failed. Its content is known only after it has been reopened. */
     CLOSED,
@@ -116,7 +117,10 @@ final class NextEngine {
     return busy;
   }
 
-  /** Opens the engine for a transfer, which {@link #leave} or {@link #installed} ends. */
+  /**
+   * Opens the engine for a transfer. Call {@link #leave} or {@link #installed} when the transfer
+   * ends.
+   */
   Opened begin() {
     @Nullable StorageEngine left;
     long needed;
@@ -279,7 +283,7 @@ final class NextEngine {
     busy = false;
   }
 
-  /** Closes remains at shutdown; the next start finds them. */
+  /** Closes the engine of an interrupted transfer at shutdown. The next start finds it again. */
   void close() {
     @Nullable StorageEngine left;
     synchronized (this) {

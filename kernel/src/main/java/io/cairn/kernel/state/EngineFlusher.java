@@ -88,11 +88,13 @@ public final class EngineFlusher implements FlushedEngine {
   private StorageEngine engine;
   private long committedIndex;
   private long bytesSinceBarrier;
-  // Entries that leave no record, such as failed comparisons, take as much log space as others.
+  // The log bytes since the last barrier. They include entries that write no record, such as failed
+  // comparisons.
   private long logBytesSinceBarrier;
   private long flushedSequence;
 
-  // Written under `commits`, read by any thread: a stale value only keeps the log longer.
+  // The last index that is durable in the engine. Written under {@code commits} and read by any
+  // thread; a stale value only keeps the log longer.
   private volatile long durableIndex;
   // Written under `commits`, read by any thread. A change shows that there was a barrier since an
   // earlier read.
@@ -121,8 +123,8 @@ public final class EngineFlusher implements FlushedEngine {
     this.whenDamaged = whenDamaged;
     this.newest = recovered;
     this.committedIndex = recovered.appliedIndex();
-    // The state that an engine shows after a crash need not survive the next crash (S4). So the log
-    // is kept until the first barrier, which is cheap here because nothing has been written yet.
+    // Keep the log until the first barrier, because the state that an engine recovers need not
+    // survive another crash (S4). That barrier is cheap, since nothing has been written yet.
     this.durableIndex = 0;
     this.bytesSinceBarrier = ENTRY_BYTES;
     lane.execute(this::barrierNow);

@@ -54,25 +54,20 @@ final class StoreOptions {
             "index-memory-limit",
             TEXT,
             "",
-            "Size of the key index at which puts are refused, such as 1G; by default "
-                + "derived from system memory.")
-        .add("config-file", TEXT, "", "Configuration file, in place of all other options.")
+            "Memory limit of the key index, such as 1G, at which puts are refused; by default"
+                + " derived from system memory.")
+        .add("config-file", TEXT, "", "Configuration file; all other options are then ignored.")
         .add("version", BOOL, "false", "Print the version and exit.")
         .add("listen-peer-urls", URLS, "http://localhost:2380", "URLs to listen on for peers.")
         .add("listen-client-urls", URLS, "http://localhost:2379", "URLs to listen on for clients.")
         .add("heartbeat-interval", UNSIGNED, "100", "Milliseconds between heartbeats.")
-        .add(
-            "election-timeout",
-            UNSIGNED,
-            "1000",
-            "Milliseconds without a leader before an election.")
+        .add("election-timeout", UNSIGNED, "1000", "Election timeout in milliseconds.")
         .add(
             "initial-election-tick-advance",
             BOOL,
             "true",
             "Shorten the first election timeout after a start.")
-        .add(
-            "quota-backend-bytes", SIGNED, "0", "Bytes in use at which puts are refused; 0: 2 GiB.")
+        .add("quota-backend-bytes", SIGNED, "0", "Storage quota in bytes; 0 means 2 GiB.")
         .add("max-txn-ops", UNSIGNED, "128", "Maximum operations in a transaction.")
         .add("max-request-bytes", UNSIGNED, "1572864", "Maximum size of a client request.")
         .add(
@@ -84,10 +79,10 @@ final class StoreOptions {
         .add("grpc-keepalive-interval", DURATION, "2h", "Time between the server's pings.")
         .add("grpc-keepalive-timeout", DURATION, "20s", "Timeout of the server's pings.")
         .addIgnored("snapshot-count", UNSIGNED, "10000", LOG_SIZE, "Entries between snapshots.")
-        .addIgnored("max-snapshots", UNSIGNED, "5", LOG_SIZE, "Snapshot files kept.")
-        .addIgnored("max-wals", UNSIGNED, "5", LOG_SIZE, "Log files kept.")
+        .addIgnored("max-snapshots", UNSIGNED, "5", LOG_SIZE, "Number of snapshot files to keep.")
+        .addIgnored("max-wals", UNSIGNED, "5", LOG_SIZE, "Number of WAL files to keep.")
         .addIgnored("memory-mlock", BOOL, "false", BBOLT, "Keep the database in memory.")
-        .addIgnored("backend-bbolt-freelist-type", TEXT, "", BBOLT, "Free list of bbolt.")
+        .addIgnored("backend-bbolt-freelist-type", TEXT, "", BBOLT, "Type of bbolt's free list.")
         .addIgnored(
             "backend-batch-interval", DURATION, "0s", BBOLT, "Time between bbolt's commits.")
         .addIgnored(
@@ -132,10 +127,18 @@ final class StoreOptions {
             BOOL,
             "false",
             "Join, or return after the loss of the log, without an operator.")
-        .add("strict-reconfig-check", BOOL, "true", "Refuse changes that endanger a quorum.")
+        .add(
+            "strict-reconfig-check",
+            BOOL,
+            "true",
+            "Refuse membership changes that would lose the quorum.")
         .add("pre-vote", BOOL, "true", "Run a pre-vote before an election.")
         .add("auto-compaction-mode", TEXT, "periodic", "'periodic' or 'revision'.")
-        .add("auto-compaction-retention", TEXT, "0", "Hours, duration or revisions; 0: off.");
+        .add(
+            "auto-compaction-retention",
+            TEXT,
+            "0",
+            "History to keep, as hours, a duration or revisions; 0 disables auto compaction.");
     DiscoveryOptions.addTo(section);
     return section.addIgnored(
         "v2-deprecation", TEXT, "write-only", V2, "Phase of the deprecation of etcd's v2 store.");
@@ -147,11 +150,19 @@ final class StoreOptions {
             "watch-progress-notify-interval",
             DURATION,
             "0s",
-            "Time between progress notifications; 0: 10m.")
+            "Time between progress notifications; 0 means 10m.")
         .addIgnored(
-            "snapshot-catchup-entries", UNSIGNED, "5000", LOG_SIZE, "Entries kept for followers.")
+            "snapshot-catchup-entries",
+            UNSIGNED,
+            "5000",
+            LOG_SIZE,
+            "Log entries kept for lagging followers.")
         .add("max-learners", SIGNED, "1", "Maximum number of learners.")
-        .add("learner-serves-reads", BOOL, "false", "Serve reads and watches while a learner.")
+        .add(
+            "learner-serves-reads",
+            BOOL,
+            "false",
+            "Serve reads and watches while this member is a learner.")
         .add(
             "auto-repair",
             BOOL,
@@ -167,14 +178,16 @@ final class StoreOptions {
             UNSIGNED,
             "5",
             "Repairs within an hour before a member stops; 0: no limit.")
-        .add("corrupt-check-time", DURATION, "0s", "Time between comparisons of all data.")
+        .add("corrupt-check-time", DURATION, "0s", "Time between corruption checks of all data.")
         .add(
             "compact-hash-check-time",
             DURATION,
             "1m",
-            "Time between comparisons of compacted data.")
-        .addIgnored("compaction-batch-limit", SIGNED, "0", PACE, "Revisions deleted at once.")
-        .addIgnored("compaction-sleep-interval", DURATION, "0s", PACE, "Pause between deletions.")
+            "Time between checks of the compaction hash.")
+        .addIgnored(
+            "compaction-batch-limit", SIGNED, "0", PACE, "Revisions deleted per compaction batch.")
+        .addIgnored(
+            "compaction-sleep-interval", DURATION, "0s", PACE, "Pause between compaction batches.")
         .addIgnored(
             "downgrade-check-time", DURATION, "5s", DOWNGRADE, "Time between downgrade checks.")
         .add(

@@ -260,7 +260,7 @@ final class ObservedConsensus implements Consensus {
           coverageCounters.count("states installed");
           if (member.kernel().leases().listLeases().stream()
               .anyMatch(lease -> lease.remainingSeconds() > 0)) {
-            coverageCounters.count("states installed with a checkpointed lease");
+            coverageCounters.count("snapshots installed with a checkpointed lease");
           }
           if (invariants.highestCompactRevision() > compactRevision) {
             coverageCounters.count("compactions during an install");

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of one process, assembled as in a server, with observers between them.
+ * The components of one process, assembled as in a server but with observers between them.
  *
  * @param kernel the kernel, which is open but not started
  * @param consensus the kernel's consensus engine

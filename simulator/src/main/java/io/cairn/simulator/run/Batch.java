@@ -11,8 +11,8 @@ import java.util.TreeMap;
 @OnLane("owner")
 public final class Batch {
   /**
-   * The situations that must occur in every batch of 500 seeds. A fault that never happens, or a
-   * path that is never taken, tests nothing.
+   * The situations that must occur in every batch of 500 seeds. This list ensures that each fault
+   * and code path is actually exercised.
    */
   public static final List<String> MUST_REACH =
       List.of(
@@ -91,7 +91,7 @@ public final class Batch {
           "secondary cache in use",
           "small tables compared",
           "states installed",
-          "states installed with a checkpointed lease",
+          "snapshots installed with a checkpointed lease",
           "wiped members that were refused",
           "watchers cancelled by clients",
           "watchers that lost their permission",

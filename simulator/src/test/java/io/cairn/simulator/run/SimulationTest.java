@@ -109,7 +109,7 @@ final class SimulationTest {
             "range streams continued",
             "ranges read twice",
             "secondary cache in use",
-            "states installed with a checkpointed lease");
+            "snapshots installed with a checkpointed lease");
   }
 
   @Test
