@@ -300,7 +300,7 @@ final class ExchangeLoop {
     proposals.settle(response.receipt());
     // A database with a full disk may still confirm exchanges that carry no batch.
     if (hadAppend || !proposals.hasWaiting()) {
-      outage.ended();
+      outage.ended(hadAppend);
     }
     AppliedPoint applied = applier.point();
     announce(election.observe(confirmed, applied.configuration()));

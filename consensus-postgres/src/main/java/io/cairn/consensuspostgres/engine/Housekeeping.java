@@ -21,6 +21,8 @@ import java.util.function.Consumer;
  */
 @OnLane("journal")
 final class Housekeeping {
+  private static final int STORE_PAUSES_MAX = 64;
+
   private final Journal journal;
   private final Snapshots snapshots;
   private final Attendance attendance;
@@ -34,6 +36,14 @@ final class Housekeeping {
 
   private boolean busy;
   private long nextStepNanos;
+
+  /**
+   * Attempts to replace the snapshot back off, because each one may fill the disk of the database
+   * again.
+   */
+  private long nextStoreNanos;
+
+  private int storePauses = 1;
   private String lastFailure = "";
 
   Housekeeping(
@@ -54,6 +64,7 @@ final class Housekeeping {
     this.segmentBytesMin = segmentBytesMin;
     this.pauseNanos = pauseNanos;
     this.nextStepNanos = environment.time().nanos();
+    this.nextStoreNanos = nextStepNanos;
   }
 
   /**
@@ -82,7 +93,7 @@ final class Housekeeping {
         run("close a segment of the log", journal.rotate(), _ -> {});
       }
     } else if (head.snapshot().index() < head.boundary()) {
-      if (applied >= head.boundary()) {
+      if (applied >= head.boundary() && environment.time().nanos() - nextStoreNanos >= 0) {
         store(head);
       }
     } else if (full || !attendance.isNeeded(head.boundary())) {
@@ -96,10 +107,16 @@ final class Housekeeping {
   }
 
   private void store(Head head) {
+    nextStoreNanos = environment.time().nanos() + storePauses * pauseNanos;
+    storePauses = Math.min(2 * storePauses, STORE_PAUSES_MAX);
     run(
         "store a snapshot",
         snapshots.store(environment.rng().next() | 1, head.epoch()),
-        stored -> log("stored a snapshot in the database", stored));
+        stored -> {
+          storePauses = 1;
+          nextStoreNanos = environment.time().nanos();
+          log("stored a snapshot in the database", stored);
+        });
   }
 
   private void log(String message, StoredSnapshot snapshot) {

@@ -45,7 +45,7 @@ public final class JournalOpening {
             .whenComplete((found, failure) ->
                 lane.execute(() -> {
                   if (failure == null) {
-                    outage.ended();
+                    outage.ended(true);
                     cluster.complete(found);
                   } else if (!stop.isDone()) {
                     outage.failed(JournalException.describe(failure));

@@ -44,9 +44,17 @@ final class Outage {
     }
   }
 
-  void ended() {
+  /**
+   * A full database still confirms exchanges without a batch, so the message says which kind has
+   * succeeded.
+   */
+  void ended(boolean wrote) {
     if (failures > 0) {
-      log.info("the database is available again", field("journal", location));
+      log.info(
+          wrote
+              ? "the database is available again"
+              : "the database confirms reads again, and no write is waiting",
+          field("journal", location));
       logged.clear();
     }
     failures = 0;
