@@ -37,22 +37,30 @@ public final class Client implements AutoCloseable {
   private static final int AHEAD_MAX = 64;
 
   private final List<Endpoint> endpoints;
+  private final boolean authenticates;
   private final int turn;
   private final ByteString prefix;
   private final Duration patience;
   private final Deque<Runnable> toClose;
 
-  Client(List<Endpoint> endpoints, int turn, ByteString prefix, Duration patience) {
-    this(endpoints, turn, prefix, patience, new ArrayDeque<>());
+  Client(
+      List<Endpoint> endpoints,
+      boolean authenticates,
+      int turn,
+      ByteString prefix,
+      Duration patience) {
+    this(endpoints, authenticates, turn, prefix, patience, new ArrayDeque<>());
   }
 
   private Client(
       List<Endpoint> endpoints,
+      boolean authenticates,
       int turn,
       ByteString prefix,
       Duration patience,
       Deque<Runnable> toClose) {
     this.endpoints = List.copyOf(endpoints);
+    this.authenticates = authenticates;
     this.turn = turn;
     this.prefix = prefix;
     this.patience = patience;
@@ -66,7 +74,12 @@ public final class Client implements AutoCloseable {
 
   /** A client for the same keys through another member, if the run has several endpoints. */
   public Client elsewhere() {
-    return new Client(endpoints, turn + 1, prefix, patience, toClose);
+    return new Client(endpoints, authenticates, turn + 1, prefix, patience, toClose);
+  }
+
+  /** Whether the server has authentication enabled. */
+  boolean authenticates() {
+    return authenticates;
   }
 
   /** The number of endpoints of the run. */
@@ -200,7 +213,8 @@ public final class Client implements AutoCloseable {
 
   /** A client for the same keys and the same member that sends another token, or none. */
   Client withToken(@Nullable String token) {
-    return new Client(List.of(endpoint().withToken(() -> token)), 0, prefix, patience, toClose);
+    return new Client(
+        List.of(endpoint().withToken(() -> token)), authenticates, 0, prefix, patience, toClose);
   }
 
   private void endLease(long id) {

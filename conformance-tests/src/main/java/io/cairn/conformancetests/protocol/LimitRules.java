@@ -32,6 +32,9 @@ final class LimitRules {
   /** The request ID is a varint of nine or ten bytes for most members. */
   private static final int ID_BYTES_MAX = 10;
 
+  /** With authentication, the envelope also holds the name of the user and a revision. */
+  private static final int IDENTITY_BYTES_MAX = 256;
+
   /**
    * Request IDs begin with the low 16 bits of the member ID, so one member in 256 has shorter
    * request IDs.
@@ -52,7 +55,9 @@ final class LimitRules {
   @TestsRule("LIMIT-1")
   @RuleText("a request of 1.5 MiB with its envelope is stored; one byte more is refused")
   void requestsHaveALimit(Client client) throws Exception {
-    PutRequest largest = sized(client, REQUEST_BYTES_MAX - ENVELOPE_BYTES - ID_BYTES_MAX);
+    int identity = client.authenticates() ? IDENTITY_BYTES_MAX : 0;
+    PutRequest largest =
+        sized(client, REQUEST_BYTES_MAX - ENVELOPE_BYTES - ID_BYTES_MAX - identity);
 
     long member = client.endpoint().kv().put(largest).getHeader().getMemberId();
     PutRequest tooLarge =

@@ -130,7 +130,11 @@ final class Members implements AutoCloseable {
   Client client() {
     int number = clients.getAndIncrement();
     return new Client(
-        endpoints, number, prefix.concat(Requests.bytes(number + "/")), runContext.patience());
+        endpoints,
+        authenticates,
+        number,
+        prefix.concat(Requests.bytes(number + "/")),
+        runContext.patience());
   }
 
   @Override

@@ -67,10 +67,11 @@ final class ProtocolLoginIT {
               "--user=root:" + RootLogin.PASSWORD,
               "--rule=PERM",
               "--rule=LOCK",
-              "--rule=ELECT");
+              "--rule=ELECT",
+              "--rule=LIMIT-1");
 
       assertThat(report.conformant()).as(report::toText).isTrue();
-      assertThat(report.resultsWith(Outcome.PASSED)).hasSize(22);
+      assertThat(report.resultsWith(Outcome.PASSED)).hasSize(23);
       assertThat(report.toJson()).doesNotContain(RootLogin.PASSWORD);
       assertThat(progress.toString(StandardCharsets.UTF_8)).contains("] LockRules");
       assertThatThrownBy(() -> kit(tls, "--user=root", "--password=wrong"))
