@@ -19,6 +19,7 @@ import io.cairn.spi.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ public final class ClusterFacade implements ClusterService {
 
   private final ServiceContext context;
   private final PeerHealth health;
+  private final PeerCalls calls;
   private final MemberStatus memberStatus;
   private final MemberRegistry members;
   private final boolean strict;
@@ -52,6 +54,7 @@ public final class ClusterFacade implements ClusterService {
       ServiceContext context, MemberRegistry members, PeerHealth health, PeerCalls calls) {
     this.context = context;
     this.health = health;
+    this.calls = calls;
     this.memberStatus = context.memberStatus();
     this.members = members;
     this.strict =
@@ -99,10 +102,11 @@ public final class ClusterFacade implements ClusterService {
     if (members.membership().members().size() >= MEMBERS_MAX) {
       return StoreFutures.refused(new Reason.TooManyMembers());
     }
-    Reason refusal = strict ? checks().rejectionToAdd(learner) : null;
-    if (refusal != null) {
-      return StoreFutures.refused(refusal);
-    }
+    return ifSafe(
+        checks -> checks.rejectionToAdd(learner), () -> proposeAdd(caller, urls, learner));
+  }
+
+  private CompletableFuture<Added> proposeAdd(Caller caller, List<String> urls, boolean learner) {
     long id = MemberIds.ofAddedMember(urls, context.time().wallMillis() / 1000);
     MemberChange change =
         MemberChange.add(id, urls, learner, context.options().cluster().learnersMax());
@@ -118,12 +122,31 @@ public final class ClusterFacade implements ClusterService {
 
   @Override
   public CompletableFuture<Members> remove(Caller caller, long id) {
-    return administer(caller, () -> change(caller, MemberChange.remove(id), rejectionToRemove(id)));
+    return administer(
+        caller,
+        () ->
+            ifSafe(
+                checks -> rejectionToRemove(checks, id),
+                () -> change(caller, MemberChange.remove(id), null)));
   }
 
-  private @Nullable Reason rejectionToRemove(long id) {
-    Member member = members.membership().findMember(id).orElse(null);
-    return member != null && strict ? checks().rejectionToRemove(member) : null;
+  private static @Nullable Reason rejectionToRemove(StrictChecks checks, long id) {
+    return checks.membership().findMember(id).map(checks::rejectionToRemove).orElse(null);
+  }
+
+  /** Makes a change unless the strict checks refuse it. */
+  private <R> CompletableFuture<R> ifSafe(
+      Function<StrictChecks, @Nullable Reason> check, Supplier<CompletableFuture<R>> change) {
+    if (!strict) {
+      return change.get();
+    }
+    return StoreFutures.then(
+        SoundPeers.ask(members.membership().voters(), health, calls),
+        sound -> {
+          Reason refusal =
+              check.apply(new StrictChecks(members.membership(), memberStatus.memberId(), sound));
+          return refusal != null ? StoreFutures.refused(refusal) : change.get();
+        });
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.state.StoredRows;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.InvariantViolation;
@@ -83,7 +84,7 @@ public final class MemberRegistry {
 
   /** Loads the registry from {@code view}, at start. */
   public void load(StorageView view) {
-    Membership read = read(view);
+    Membership read = StoredRows.decode(Tables.MEMBERS, () -> read(view));
     requireKnown(read.level());
     replaceWith(read);
   }

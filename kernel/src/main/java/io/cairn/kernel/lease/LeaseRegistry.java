@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.kernel.state.StoredRows;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.Cursor;
@@ -79,7 +80,9 @@ public final class LeaseRegistry {
     synchronized (leases) {
       try (Cursor cursor = view.scan(Tables.LEASES, Bytes.EMPTY, Bytes.EMPTY)) {
         while (cursor.next()) {
-          Lease lease = LeaseRecord.decode(cursor.key(), cursor.value());
+          Lease lease =
+              StoredRows.decode(
+                  Tables.LEASES, () -> LeaseRecord.decode(cursor.key(), cursor.value()));
           leases.put(lease.id(), new Entry(lease));
         }
       }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.maintenance;
 
+import io.cairn.kernel.state.StoredRows;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
@@ -45,7 +46,7 @@ public final class AlarmRegistry {
 
   /** Loads the alarms from {@code view}. */
   public void load(StorageView view) {
-    raised = Raised.of(read(view));
+    raised = Raised.of(StoredRows.decode(Tables.ALARMS, () -> read(view)));
   }
 
   /** Takes over the content of {@code other}. */

@@ -11,7 +11,6 @@ import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.peer.PeerResponse.CompactionHash;
-import io.cairn.kernel.repair.DamagedStorage;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;

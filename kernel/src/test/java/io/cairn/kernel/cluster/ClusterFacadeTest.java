@@ -130,6 +130,28 @@ final class ClusterFacadeTest {
         .isEqualTo(Map.of(other.id(), List.of("http://127.0.0.3:2380")));
   }
 
+  /** The remaining two members would have no majority, and the rebuild needs one. */
+  @Test
+  void memberThatIsBeingRebuiltDoesNotCountAsConnected() {
+    for (long id : List.of(101L, 102L)) {
+      String url = "http://127.0.1." + id + ":2380";
+      world
+          .consensus()
+          .proposeChange(
+              MemberChange.ofInitialMember(id, "m" + id, List.of(url)).encode(),
+              new PendingResult<>(Bytes.EMPTY));
+      world.network.connected.put(id, Long.MAX_VALUE);
+      PeerResponse response = id == 101 ? new PeerResponse.NotNow() : new PeerResponse.Sound();
+      new PeerCalls(world.peers.join(id, url))
+          .serve(_ -> CompletableFuture.completedFuture(response));
+    }
+    world.time.run();
+
+    assertThat(world.refused(cluster.remove(Caller.LOCAL, 102)))
+        .isEqualTo(new Reason.UnhealthyCluster());
+    assertThat(world.done(cluster.remove(Caller.LOCAL, 101)).members()).hasSize(2);
+  }
+
   @Test
   void idOfRemovedMemberIsNeverReused() {
     long id = world.done(cluster.add(Caller.LOCAL, OTHER_PEER, true)).member().id();

@@ -12,12 +12,14 @@ import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,10 +33,8 @@ final class RebuildIT {
   /** A value that no engine compresses, so that it can be found in the files. */
   private static final ByteString VALUE = noise(64);
 
-  private static final byte[] ONE_BIT = {1};
-
-  /** The polynomial of CRC-32C. Adding it to a record leaves the checksum unchanged. */
-  private static final byte[] SAME_CHECKSUM = {(byte) 0xf1, 0x76, (byte) 0xec, 0x05, 0x01};
+  /** The distance from the checksum of the value's record to the value. */
+  private static final int HEAD_BYTES = 20;
 
   @TempDir Path scratch;
 
@@ -54,9 +54,9 @@ final class RebuildIT {
         long id = member.id();
         // This moves the value from RocksDB's memory to a file.
         var _ = member.client().maintenance().defragment(DefragmentRequest.getDefaultInstance());
-        change(member, ONE_BIT);
+        flipBit(member, false);
         awaitRepairs(cluster, member, 1);
-        assertThat(member.process().log()).contains("the scrub has found damage");
+        assertThat(hasLogged(member, "the scrub has found damage")).isTrue();
         assertThat(member.id()).isEqualTo(id);
         assertThat(member.dataDir().resolve("repairs/1/member/engine-1")).isNotEmptyDirectory();
         Eventually.holds(
@@ -92,7 +92,7 @@ final class RebuildIT {
       Eventually.holds(
           member + " asks for a decision",
           Cluster.PATIENCE,
-          () -> member.process().log().contains("nothing has been removed"));
+          () -> hasLogged(member, "nothing has been removed"));
       assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-2");
       assertThat(member.dataDir().resolve("member/engine-2")).isNotEmptyDirectory();
       assertThat(member.dataDir().resolve("member/engine-3")).doesNotExist();
@@ -112,13 +112,13 @@ final class RebuildIT {
       putValue(cluster);
       ClusterMember leader = cluster.leader();
 
-      change(leader, SAME_CHECKSUM);
+      flipBit(leader, true);
       awaitRepairs(cluster, leader, 1);
-      assertThat(leader.process().log()).contains("a majority of the members has other data");
+      assertThat(hasLogged(leader, "a majority of the members has other data")).isTrue();
 
-      change(leader, SAME_CHECKSUM);
+      flipBit(leader, true);
       assertThat(leader.process().awaitEnd(Cluster.PATIENCE.toSeconds()).exitCode()).isNotZero();
-      assertThat(leader.process().log()).contains("after 1 within an hour, so it stops");
+      assertThat(hasLogged(leader, "after 1 within an hour, so it stops")).isTrue();
     }
   }
 
@@ -137,7 +137,7 @@ final class RebuildIT {
       putValue(cluster);
       long id = member.id();
 
-      change(member, ONE_BIT);
+      flipBit(member, false);
 
       awaitRepairs(cluster, member, 1);
       assertThat(member.id()).isEqualTo(id);
@@ -175,8 +175,13 @@ final class RebuildIT {
     assertThat(found.getKvs(0).getValue()).isEqualTo(VALUE);
   }
 
-  /** Adds {@code difference} to each copy of the value in the files of a running member. */
-  private static void change(ClusterMember member, byte[] difference) throws Exception {
+  /**
+   * Flips a bit in each copy of the value in the files of a running member.
+   *
+   * @param mendsChecksum whether the record stays valid, so that only a comparison can find the
+   *     change
+   */
+  private static void flipBit(ClusterMember member, boolean mendsChecksum) throws Exception {
     String wanted = VALUE.toString(ISO_8859_1);
     Eventually.holds(
         "the value is in a file of " + member,
@@ -189,18 +194,34 @@ final class RebuildIT {
               for (int at = content.indexOf(wanted);
                   at >= 0;
                   at = content.indexOf(wanted, at + 1)) {
-                byte[] changed = VALUE.toByteArray();
-                for (int i = 0; i < difference.length; i++) {
-                  changed[i] ^= difference[i];
+                int start = mendsChecksum ? at - HEAD_BYTES : at;
+                ByteBuffer bytes =
+                    ByteBuffer.wrap(content.substring(start, at + 1).getBytes(ISO_8859_1));
+                bytes.array()[at - start] ^= 1;
+                if (mendsChecksum) {
+                  // A CRC is linear.
+                  bytes.putInt(0, bytes.getInt(0) ^ checksum(1) ^ checksum(0));
                 }
-                file.seek(at);
-                file.write(changed);
+                file.seek(start);
+                file.write(bytes.array());
                 isChanged = true;
               }
             }
           }
           return isChanged;
         });
+  }
+
+  /** The CRC of a value that begins with {@code first} and continues with zeros. */
+  private static int checksum(int first) {
+    CRC32C crc = new CRC32C();
+    crc.update(first);
+    crc.update(new byte[VALUE.size() - 1]);
+    return (int) crc.getValue();
+  }
+
+  private static boolean hasLogged(ClusterMember member, String text) {
+    return member.process().logLines().stream().anyMatch(line -> line.contains(text));
   }
 
   private static void overwriteEngine(ClusterMember member) throws IOException {

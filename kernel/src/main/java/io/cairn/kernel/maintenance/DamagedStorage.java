@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.repair;
+package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 

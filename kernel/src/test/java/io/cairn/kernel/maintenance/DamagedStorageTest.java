@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.repair;
+package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.kernel.cluster.MemberRegistry;
+import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.Tables;
@@ -22,14 +27,17 @@ import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.Reason;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class DamagedStorageTest {
@@ -37,19 +45,139 @@ final class DamagedStorageTest {
 
   private final StorageException.Damaged damage =
       new StorageException.Damaged("a record is damaged");
-  private final LocalNetwork.Endpoint network = new LocalNetwork().join(SELF, "http://one");
+  private final LocalNetwork peers = new LocalNetwork();
+  private final VirtualTime time = new VirtualTime();
+  private final MemberStatus status = new MemberStatus(KernelOptions.defaults(1, SELF));
+  private final LocalNetwork.Endpoint network = peers.join(SELF, "http://one");
   private final List<Runnable> tasks = new ArrayList<>();
   private final List<Long> successors = new ArrayList<>();
 
+  private DamagedStorage member(long leader) {
+    return new DamagedStorage(
+        status, new Transfers(leader), network, time, new Recorder(), new NoLog());
+  }
+
   private void report(long leader) {
-    new DamagedStorage(
-            new MemberStatus(KernelOptions.defaults(1, SELF)),
-            new Transfers(leader),
-            network,
-            new VirtualTime(),
-            new Recorder(),
-            new NoLog())
-        .accept(damage);
+    member(leader).accept(damage);
+  }
+
+  private DamagedStorage rebuildingMember(long leader) {
+    DamagedStorage member = member(leader);
+    member.enableRebuild(() -> {});
+    return member;
+  }
+
+  /** Connects a voter that gives this response; null stands for a release without repair. */
+  private void connect(long voter, @Nullable PeerResponse soundness) {
+    String url = "http://" + voter;
+    network.reach(voter, List.of(url));
+    network.connected.put(voter, 1L);
+    new PeerCalls(peers.join(voter, url))
+        .serve(request ->
+            request instanceof PeerRequest.Soundness
+                ? soundness == null
+                    ? CompletableFuture.failedFuture(
+                        new IllegalArgumentException("unknown request"))
+                    : CompletableFuture.completedFuture(soundness)
+                : CompletableFuture.completedFuture(new PeerResponse.NotNow()));
+  }
+
+  private void runTasks() {
+    while (!tasks.isEmpty()) {
+      tasks.removeFirst().run();
+    }
+  }
+
+  @Test
+  void memberLeavesForARebuildOnlyOnceTheSoundVotersAreAMajority() {
+    connect(2, new PeerResponse.NotNow());
+    connect(3, new PeerResponse.Sound());
+    DamagedStorage member = rebuildingMember(3);
+
+    member.accept(damage);
+    assertThat(member.soundness()).isEqualTo(new PeerResponse.NotNow());
+    runTasks();
+
+    connect(2, new PeerResponse.Sound());
+    time.passMillis(2_000);
+    assertThatThrownBy(this::runTasks).isSameAs(damage);
+  }
+
+  @Test
+  void damagedLeaderHandsOverToASoundVoter() {
+    connect(2, new PeerResponse.Sound());
+    connect(3, new PeerResponse.NotNow());
+
+    rebuildingMember(SELF).accept(damage);
+    runTasks();
+
+    assertThat(successors).containsExactly(2L);
+  }
+
+  @Test
+  void contradictedMemberRefusesClientsWhileItWaits() {
+    connect(2, new PeerResponse.Sound());
+
+    rebuildingMember(2).contradicted(7);
+    runTasks();
+
+    assertThat(status.rejectionWithoutLeader(Caller.LOCAL)).isEqualTo(new Reason.Stopped());
+  }
+
+  @Test
+  void withAnOlderReleaseDamageStopsTheMemberButDivergenceDoesNot() {
+    connect(2, null);
+    connect(3, new PeerResponse.Sound());
+    DamagedStorage member = rebuildingMember(3);
+
+    member.contradicted(7);
+    runTasks();
+    assertThat(status.rejectionWithoutLeader(Caller.LOCAL)).isNull();
+
+    member.accept(damage);
+    assertThatThrownBy(this::runTasks).isSameAs(damage);
+  }
+
+  @Test
+  void scrubFindsARecordThatNoClientReads() {
+    try (KernelWorld world = new KernelWorld()) {
+      world.done(
+          world.kernel().kv().put(Caller.LOCAL, PutRequest.of(Bytes.utf8("a"), Bytes.utf8("1"))));
+      world.kernel().scrubEvery(1_000_000_000);
+      world.time.passMillis(3_000);
+      assertThat(world.logged).noneMatch(line -> line.contains("scrub"));
+
+      Bytes record = RevisionKey.encode(2, 0, false);
+      world
+          .engine()
+          .commit(List.of(new Mutation.Put(Tables.REVISIONS, record, Bytes.utf8("damaged"))));
+      world.time.passMillis(1_100);
+
+      assertThat(world.logged).anyMatch(line -> line.startsWith("the scrub has found damage"));
+    }
+  }
+
+  @Test
+  void malformedRowIsDamage() {
+    try (KernelWorld world = new KernelWorld()) {
+      Bytes noise = Bytes.utf8("?");
+      world
+          .engine()
+          .commit(
+              List.of(
+                  new Mutation.Put(Tables.MEMBERS, noise, noise),
+                  new Mutation.Put(Tables.LEASES, noise, noise),
+                  new Mutation.Put(Tables.ALARMS, noise, noise)));
+
+      try (StorageView view = world.engine().view()) {
+        assertThatThrownBy(() -> new MemberRegistry().load(view))
+            .isInstanceOf(StorageException.Damaged.class);
+        assertThatThrownBy(() -> new LeaseRegistry().load(view))
+            .isInstanceOf(StorageException.Damaged.class);
+        assertThatThrownBy(() -> new AlarmRegistry().load(view))
+            .isInstanceOf(StorageException.Damaged.class);
+      }
+    }
   }
 
   @Test

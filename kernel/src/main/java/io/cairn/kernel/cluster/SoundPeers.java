@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.spi.store.Member;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The health of the other members, in which a member with a damaged engine counts as disconnected.
+ * Such a member stays connected during its rebuild, but it does not vote, and it needs a majority
+ * of the others to return.
+ */
+record SoundPeers(PeerHealth health, Set<Long> damaged) implements PeerHealth {
+  private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Asks the connected voters. One that does not respond is judged by its connection alone. */
+  static CompletableFuture<SoundPeers> ask(
+      List<Member> voters, PeerHealth health, PeerCalls calls) {
+    Set<Long> damaged = new ConcurrentSkipListSet<>();
+    CompletableFuture<?>[] asked =
+        voters.stream()
+            .map(Member::id)
+            .filter(voter -> health.connectedNanos(voter) != DISCONNECTED)
+            .map(voter ->
+                calls
+                    .ask(voter, new PeerRequest.Soundness(), RESPONSE_NANOS)
+                    .thenAccept(response -> {
+                      if (response instanceof PeerResponse.NotNow) {
+                        damaged.add(voter);
+                      }
+                    })
+                    .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.allOf(asked).handle((_, _) -> new SoundPeers(health, damaged));
+  }
+
+  @Override
+  public long connectedNanos(long member) {
+    return damaged.contains(member) ? DISCONNECTED : health.connectedNanos(member);
+  }
+
+  @Override
+  public boolean isInSync(long learner) {
+    return health.isInSync(learner);
+  }
+}
