@@ -195,7 +195,7 @@ final class AutoRejoin {
                 .join());
   }
 
-  /** Ends a pending repair, once member {@code self} has its cluster's data. */
+  /** Ends a pending repair, once member {@code self} is about to serve. */
   void started(long self) throws IOException {
     Optional<Repair> pending = findPending();
     if (pending.isPresent() && replaces(pending.get(), self)) {

@@ -103,16 +103,15 @@ public final class MemberLifecycle {
   /**
    * Starts the tasks. Call it after consensus has started.
    *
-   * @return completes, on a lane, when this member's attributes have been published
+   * @return completes, on a lane, when this member's attributes have been published, and it has
+   *     been promoted if it is a learner that asks for that
    */
   public CompletableFuture<Void> start() {
     agreement.start();
     CompletableFuture<Void> published = attributesPublisher.start();
     SelfPromotion wanted = promotion;
-    if (wanted != null) {
-      var _ = published.thenRun(wanted::schedule);
-    }
-    return published;
+    // A learner refuses writes with an error that many clients do not retry at another member.
+    return wanted == null ? published : published.thenCompose(_ -> wanted.start());
   }
 
   /**

@@ -8,6 +8,7 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Member;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,6 +22,7 @@ final class SelfPromotion {
   private final PeerNetwork network;
   private final ClusterFacade cluster;
   private final long electionNanos;
+  private final CompletableFuture<Void> promoted = new CompletableFuture<>();
 
   // Set once when the kernel stops; checked at the beginning of each attempt.
   private volatile boolean stopped;
@@ -34,8 +36,20 @@ final class SelfPromotion {
     this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
   }
 
-  /** Schedules the next attempt. The first call must follow the publication of the attributes. */
-  void schedule() {
+  /**
+   * Starts, once this member's attributes have been published.
+   *
+   * @return completes, possibly on a lane, when this member is not a learner
+   */
+  CompletableFuture<Void> start() {
+    if (isLearner()) {
+      context.log().info("this member is a learner; it serves clients once it has been promoted");
+    }
+    attempt();
+    return promoted;
+  }
+
+  private void schedule() {
     var _ = context.scheduler().after(electionNanos / 4, context.background(), this::attempt);
   }
 
@@ -44,11 +58,14 @@ final class SelfPromotion {
   }
 
   private void attempt() {
-    Membership now = members.membership();
-    if (stopped || now.findMember(context.options().memberId()).filter(Member::learner).isEmpty()) {
+    if (stopped) {
       return;
     }
-    if (!isStable(now)) {
+    if (!isLearner()) {
+      promoted.complete(null);
+      return;
+    }
+    if (!isStable(members.membership())) {
       schedule();
       return;
     }
@@ -61,6 +78,7 @@ final class SelfPromotion {
             .whenComplete((_, failure) -> {
               if (failure == null) {
                 context.log().info("this member is in sync and has been promoted to a voter");
+                promoted.complete(null);
               } else {
                 context
                     .log()
@@ -70,6 +88,14 @@ final class SelfPromotion {
                 schedule();
               }
             });
+  }
+
+  private boolean isLearner() {
+    return members
+        .membership()
+        .findMember(context.options().memberId())
+        .filter(Member::learner)
+        .isPresent();
   }
 
   /** Whether this member has lasting connections with the leader and a majority of the voters. */
