@@ -31,7 +31,8 @@ final class MonitoringFilesTest {
             folder,
             "--metrics=extensive",
             "--archive-url=" + Files.createDirectory(folder.resolve("archive")),
-            "--audit-log=" + folder.resolve("audit.log"))) {
+            // The members share the file, and would otherwise race to create it.
+            "--audit-log=" + Files.createFile(folder.resolve("audit.log")))) {
       MetricsPage page = MetricsPage.of(cluster.members().getFirst());
 
       for (Path file :
