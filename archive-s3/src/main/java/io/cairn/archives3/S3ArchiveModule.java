@@ -9,7 +9,7 @@ import io.cairn.spi.plugin.Plugin;
 /** Adds archives in S3 to a distribution. */
 @Module
 public interface S3ArchiveModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin() {

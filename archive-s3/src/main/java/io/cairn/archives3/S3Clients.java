@@ -70,8 +70,8 @@ final class S3Clients {
   }
 
   /**
-   * Finds the region. The SDK's default search is avoided, because it finally queries the instance
-   * metadata service, which would delay the start.
+   * Finds the region. The SDK's default search is not used, because its last step queries the
+   * instance metadata service, which would delay startup.
    */
   private static Region region(String given, boolean hasEndpoint) {
     if (!given.isEmpty()) {

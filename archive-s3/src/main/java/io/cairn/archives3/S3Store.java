@@ -48,7 +48,7 @@ final class S3Store implements ObjectStore {
 
   @Override
   public void put(String name, Bytes content) throws IOException {
-    // Unlike the SDK's factories for arrays, this one does not copy the content.
+    // Unlike the SDK's factory methods for byte arrays, this method does not copy the content.
     RequestBody body =
         RequestBody.fromContentProvider(
             () -> new ByteArrayInputStream(content.array(), content.offset(), content.length()),
@@ -126,7 +126,10 @@ final class S3Store implements ObjectStore {
     return Bytes.of(content);
   }
 
-  /** The server verifies this checksum before it stores the object. Object Lock requires it. */
+  /**
+   * Returns the MD5 checksum, which the server verifies before it stores the object. S3 Object Lock
+   * requires this checksum.
+   */
   private static String md5(Bytes content) {
     try {
       MessageDigest md5 = MessageDigest.getInstance("MD5");

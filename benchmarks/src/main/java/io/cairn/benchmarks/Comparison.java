@@ -56,7 +56,7 @@ public final class Comparison {
     }
   }
 
-  /** Measures all servers in turn; the first one changes between rounds. */
+  /** Measures all servers in turn. The server that goes first changes from round to round. */
   private void repeat(Trial trial, List<Row> rows, int times)
       throws IOException, InterruptedException {
     List<Row> own = trial.of(rows);

@@ -43,7 +43,7 @@ final class DelayingRelay implements AutoCloseable {
     return listener.socket().getLocalPort();
   }
 
-  /** Stops accepting. Open connections end when one of their sides does. */
+  /** Stops accepting connections. An open connection is closed when either side closes it. */
   @Override
   public void close() throws IOException {
     listener.close();

@@ -67,8 +67,8 @@ final class FreshStartTrial implements Trial {
         Workload gets = Workload.of(Operation.GET, row.inFlight(), GET_KEYS);
         yield Sample.requests(server.loadAll(gets, row.size() - 1, 1));
       }
-      // Skip the first second, in which a new server is slow anyway. Measure long enough for all
-      // memory to be touched once and then reused.
+      // Skip the first second, in which a new server is slow anyway. Measure long enough for the
+      // server to touch all its memory once and then reuse it.
       default ->
           Sample.longestSilence(server.load(puts, 1, settings.warmSeconds() + settings.seconds()));
     };

@@ -28,7 +28,7 @@ final class ManyKeysTrial implements Trial {
     try (ServerProcess server = ServerProcess.prepare(contender, settings)) {
       server.start();
       Trial.fill(server, settings.manyKeys());
-      // Gives background writes the time to finish.
+      // Give background writes time to finish.
       Thread.sleep(REST_MILLIS);
       for (Row row : rows) {
         if (row.kind() == Kind.MEMORY) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The process of one member, on free loopback ports. Every failure carries the end of its log. */
+/**
+ * The process of one member, on free loopback ports. Every exception includes the last lines of the
+ * member's log.
+ */
 final class MemberProcess {
   private static final long STOP_SECONDS_MAX = 60;
   private static final int LOG_LINES = 20;

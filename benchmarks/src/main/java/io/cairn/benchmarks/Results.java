@@ -18,7 +18,8 @@ final class Results {
   /**
    * A row of the table.
    *
-   * @param ratio the median ratio of Cairn to etcd, over pairs of consecutive samples
+   * @param ratio the median ratio of Cairn to etcd, over pairs of samples that were taken back to
+   *     back
    * @param p99Ratio the median ratio of the p99 latencies
    * @param cpuRatio the median ratio of the CPU time per request
    */

@@ -89,7 +89,7 @@ final class ServingTrial implements Trial {
       case JSONPUT, JSONGET -> {
         Operation operation = row.kind() == Kind.JSONPUT ? Operation.JSONPUT : Operation.JSONGET;
         Workload calls = Workload.of(operation, inFlight, keys);
-        // Warm up again, because the server's warm-up does not exercise the gateway.
+        // Warm up again, because the earlier warm-up does not exercise the JSON gateway.
         results.accept(
             row, Sample.requests(server.load(calls, settings.warmSeconds(), settings.seconds())));
       }

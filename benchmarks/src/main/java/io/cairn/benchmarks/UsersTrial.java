@@ -49,8 +49,8 @@ final class UsersTrial implements Trial {
   }
 
   /**
-   * Measures the load with authentication between two runs without it, because a server gets faster
-   * over time.
+   * Measures the load with authentication enabled. It runs between two loads without
+   * authentication, because a server gets faster over time.
    */
   private static Sample withUsers(
       Contender contender, ServerProcess server, Row row, Workload load, Settings settings)

@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A process that commits until it is killed, or that exits right after a given barrier, while the
- * engine may still have work in progress. After each barrier it appends the number of the last
- * batch that the barrier covers to a report file.
+ * A process that commits until it is killed, or that exits right after a given durability barrier,
+ * while the engine may still have work in progress. After each barrier it appends the number of the
+ * last batch that the barrier covers to a report file.
  */
 final class CommittingProcess {
   /**
-   * The budget is small, so that an engine that flushes when its memory is full also flushes
-   * between barriers.
+   * The memory budget. It is small, so that an engine that flushes when its memory is full also
+   * flushes between barriers.
    */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/** Random work on an engine and on the model, compared after every step. */
+/** Runs random operations on an engine and on the model, and compares the two after every step. */
 final class RandomHistory {
   private record Kept(StorageView view, StoredTables state) {}
 

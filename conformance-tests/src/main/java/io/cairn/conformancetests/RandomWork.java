@@ -18,8 +18,8 @@ import java.util.SplittableRandom;
 /**
  * Random batches, and random reads that are compared with a model.
  *
- * <p>Every batch writes its number to the table {@code meta}. So after a reopen the number tells
- * which prefix of the batches survived, and everything else must equal the model's state after
+ * <p>Every batch writes its number to the table {@code meta}. After a reopen, that number therefore
+ * shows which prefix of the batches survived. All other content must equal the model's state after
  * exactly that prefix.
  */
 final class RandomWork {

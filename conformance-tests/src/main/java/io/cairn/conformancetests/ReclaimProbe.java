@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Finds out whether {@code reclaim} blocks commits and reads from its start to its end (S10).
+ * Finds out whether {@code reclaim} blocks commits and reads for its whole duration (S10).
  *
  * <p>An engine may hold its commit lock for short steps, and a busy machine may stall any thread.
  * So a round counts as blocked only if one operation waited for nearly the whole reclaim, and an
@@ -33,8 +33,8 @@ final class ReclaimProbe {
   private static final Duration WAIT_MIN = Duration.ofMillis(20);
 
   /**
-   * The shortest stall that counts as blocking otherwise. It is longer, because a wait for a native
-   * lock looks like a busy machine.
+   * The shortest stall that counts as blocking if the thread did not wait for a JVM lock. It is
+   * longer, because a wait for a native lock cannot be distinguished from a busy machine.
    */
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 

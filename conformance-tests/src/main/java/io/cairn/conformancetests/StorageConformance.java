@@ -299,8 +299,8 @@ public abstract class StorageConformance extends StorageContentRules {
         allocated[round] = engine.size().allocatedBytes();
       }
 
-      // The test wrote 32 MiB. An engine that reuses space needs much less than three rounds'
-      // worth.
+      // The test wrote 32 MiB. An engine that reuses space needs much less space than three rounds
+      // write.
       assertThat(allocated[allocated.length - 1]).isLessThan(12L << 20);
       assertThat(engine.size().inUseBytes()).isLessThanOrEqualTo(engine.size().allocatedBytes());
     }
@@ -330,8 +330,8 @@ public abstract class StorageConformance extends StorageContentRules {
       for (int i = 0; i < 2000; i++) {
         commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v" + i)));
       }
-      // The end of the range is not an existing key, because another rule tests whether the end is
-      // deleted.
+      // The end of the range is not an existing key, because another rule tests whether the end key
+      // is deleted.
       commit(engine, new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, text("00000999x")));
       engine.barrier();
 
@@ -427,7 +427,10 @@ public abstract class StorageConformance extends StorageContentRules {
       assertThat(closedDuringCommit.get() && committed).isFalse();
     }
 
-    /** A server can be stopped during a reclaim, which takes a long time. */
+    /**
+     * Tests closing during a reclaim. A reclaim takes a long time, so a server may be stopped while
+     * one is in progress.
+     */
     @Test
     void reclaimingIsRefusedOnceTheEngineCloses() throws Exception {
       StorageEngine engine = open();

@@ -14,8 +14,8 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 
 /**
- * The backends in some jars, loaded as the server loads drop-in jars: they see the JDK, the SPI and
- * each other, but neither the kit nor its libraries.
+ * The backends in some jars, loaded as the server loads plugin jars: they can access the JDK, the
+ * SPI and each other, but neither the kit nor its libraries.
  */
 public final class StorageJars {
 

@@ -27,7 +27,7 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     return Level.ofThisRun().pick(50, 300);
   }
 
-  /** A recording is expensive, so a run makes only one. */
+  /** Recording system calls is expensive, so a run uses only one seed. */
   static Stream<Long> firstSeed() {
     return Seeds.ofThisRun().limit(1);
   }

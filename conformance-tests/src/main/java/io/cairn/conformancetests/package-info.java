@@ -20,7 +20,7 @@
  * cover; every report lists these parts too. {@link io.cairn.conformancetests.StorageKit} runs the
  * suites on a jar, for authors who write no tests.
  *
- * <h2>Other seams</h2>
+ * <h2>Other contracts</h2>
  *
  * <p>The packages below have the suites for consensus engines, for transports, and for servers that
  * speak etcd's protocol.

@@ -9,7 +9,7 @@ import io.cairn.spi.plugin.Plugin;
 /** Adds consensus by PostgreSQL to a distribution. */
 @Module
 public interface PostgresConsensusModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin() {

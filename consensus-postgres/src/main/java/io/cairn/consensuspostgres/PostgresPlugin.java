@@ -60,7 +60,7 @@ public final class PostgresPlugin implements SharedLogPlugin {
     if (settings.text("consensus").equals(NAME)) {
       var _ = database(settings);
     } else if (!settings.text(URL).isEmpty()) {
-      // Without this check, the member would keep its data in an unexpected place.
+      // Otherwise the URL would be ignored, and the member would not keep its log in the database.
       throw new IllegalArgumentException("--postgres-url needs --consensus postgres");
     }
   }

@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /**
  * A connection that keeps the server compacting: it reads the current revision, compacts up to that
- * revision, waits for completion, and repeats after a short pause.
+ * revision, waits for completion, and repeats these steps after a short pause.
  */
 final class Compactor implements HttpConnection.Receiver, AutoCloseable {
   private static final long PAUSE_NANOS = 100_000_000;

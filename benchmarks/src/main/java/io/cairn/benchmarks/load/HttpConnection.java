@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A minimal HTTP/2 client connection for small gRPC calls (RFC 9113).
  *
- * <p>It opens its receive windows wide, and respects the server's windows. Output is buffered until
- * {@link #flush}, so that the requests caused by one read are sent in one write. Belongs to one
- * thread.
+ * <p>It advertises large flow-control windows, and respects the server's windows. Output is
+ * buffered until {@link #flush}, so that the requests caused by one read are sent in one write.
+ * Belongs to one thread.
  */
 final class HttpConnection implements Connection {
   /** Receives the data of a stream. */
@@ -323,7 +323,7 @@ final class HttpConnection implements Connection {
         }
         default -> {
           // The other settings do not matter: this client's frames fit the smallest size limit, and
-          // it uses no header table.
+          // the client uses no header table.
         }
       }
     }

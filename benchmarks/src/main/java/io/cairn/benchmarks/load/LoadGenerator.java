@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a fixed number of requests in flight against one or more endpoints and measures the
- * responses. The next request is sent when one is answered (a closed loop), so a slow server gets
- * fewer requests, as from real clients. An instance serves one run, and belongs to one thread.
+ * responses. The next request is sent when a response arrives (a closed loop), so a slow server
+ * gets fewer requests, as it would from real clients. An instance serves one run, and belongs to
+ * one thread.
  */
 public final class LoadGenerator implements AutoCloseable {
   private static final long SEED = 42;

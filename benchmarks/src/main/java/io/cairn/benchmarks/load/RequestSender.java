@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
   /** Receives the outcome of each request, and sends the next request if the load continues. */
   interface Listener {
-    /** Called when a request of {@code sender} was answered after {@code nanos}. */
+    /** Called when the response to a request of {@code sender} has arrived after {@code nanos}. */
     void answered(RequestSender sender, boolean succeeded, long nanos);
   }
 

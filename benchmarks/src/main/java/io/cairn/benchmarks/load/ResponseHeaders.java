@@ -14,9 +14,9 @@ import java.util.List;
 /**
  * Determines from a header block whether the call has succeeded.
  *
- * <p>The peer may not use a dynamic header table, so each block is complete, and nearly all blocks
- * of a connection are either the headers of a response or the trailers of a success. These two
- * blocks are recognized by their bytes; all others are decoded.
+ * <p>The peer must not use a dynamic header table, so each block is self-contained. Nearly all
+ * blocks of a connection are either the headers of a response or the trailers of a successful call.
+ * These two blocks are recognized by their bytes; all others are decoded.
  */
 final class ResponseHeaders {
   private static final int KNOWN_MAX = 16;

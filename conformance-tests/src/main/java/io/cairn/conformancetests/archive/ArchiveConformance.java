@@ -39,7 +39,7 @@ public abstract class ArchiveConformance {
 
   private static final Bytes CONTENT = Bytes.utf8("content");
 
-  /** S3 returns at most 1000 names for a request. */
+  /** More objects than one listing page holds. S3 returns at most 1000 names per request. */
   private static final int MORE_THAN_A_PAGE = 1010;
 
   private final String location = "kit-" + UUID.randomUUID();

@@ -20,7 +20,7 @@ final class Cluster {
   static final int WAITING_MAX = 200;
   static final int WAITING_BYTES_MAX = 1 << 20;
 
-  /** The timeout of waits, which allows for several failed elections in a row. */
+  /** The timeout for waiting on the cluster. It allows for several failed elections in a row. */
   static final int PATIENCE_MILLIS = 60_000;
 
   private final ConsensusFixture fixture;

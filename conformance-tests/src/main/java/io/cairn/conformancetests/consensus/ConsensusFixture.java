@@ -20,7 +20,7 @@ public interface ConsensusFixture {
   /**
    * Creates a member without starting it. It must use nothing outside {@code surroundings}. It
    * should keep at most a few hundred log entries for other members, so that a member that was down
-   * needs a snapshot, which C13 to C15 test.
+   * needs a snapshot. The tests of C13 to C15 depend on that.
    */
   Consensus member(ConsensusOptions options, Surroundings surroundings);
 

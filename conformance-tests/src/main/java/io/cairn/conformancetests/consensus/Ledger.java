@@ -80,7 +80,8 @@ final class Ledger {
   }
 
   /**
-   * The highest index that was acknowledged to a client. A read that begins now must reach it (C7).
+   * The highest index that was acknowledged to a client. A read that begins now must return at
+   * least this index (C7).
    */
   long acknowledged() {
     return acknowledged;
@@ -112,7 +113,7 @@ final class Ledger {
     return texts().stream().filter(text -> !seen.add(text)).toList();
   }
 
-  /** Commands of running members that were not answered exactly once. */
+  /** Commands of running members that did not get exactly one outcome. */
   List<Command> notAnsweredOnce() {
     return commands.stream()
         .filter(command -> command.answers() != 1)
@@ -133,7 +134,7 @@ final class Ledger {
     return commands.stream().filter(Command::isApplied);
   }
 
-  /** Whether all commands of running members have been answered. */
+  /** Whether all commands of running members have an outcome. */
   boolean allAnswered() {
     return commands.stream()
         .allMatch(command -> command.isAnswered() || unanswerable.contains(command));

@@ -192,7 +192,7 @@ final class Member {
   }
 
   /**
-   * Stops the member gracefully. The stop needs another thread, because the lanes run on the
+   * Stops the member gracefully. The stop runs on another thread, because the lanes run on the
    * calling thread.
    */
   RecordingMachine stop() throws InterruptedException {

@@ -273,7 +273,7 @@ abstract class ProposalRules {
       assertThat(converged).isTrue();
     }
 
-    /** Entries in the log of a member without a quorum may be committed later. */
+    /** Entries in the log of a member without a quorum may still be committed later. */
     @Test
     void proposalDroppedWithoutQuorumIsNotAppliedLater() {
       Cluster cluster = clusterOf(3);

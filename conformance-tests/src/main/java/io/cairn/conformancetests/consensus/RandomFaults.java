@@ -26,7 +26,7 @@ final class RandomFaults {
     this.world = cluster.world();
   }
 
-  /** Injects this many events, repairs everything, and returns the violations. */
+  /** Injects this many random events, repairs everything, and returns the violations. */
   List<String> run(int events) {
     for (int i = 0; i < events; i++) {
       happen();

@@ -97,8 +97,8 @@ final class RecordingMachine implements StateMachine {
   }
 
   /**
-   * Requires every later call to come from a lane (C9). Until then, {@code start} may apply
-   * entries.
+   * Requires every later call to come from a lane (C9). Before this call, {@code start} may apply
+   * entries on its own thread.
    */
   void started() {
     started = true;

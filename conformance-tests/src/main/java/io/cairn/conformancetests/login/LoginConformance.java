@@ -22,7 +22,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 public abstract class LoginConformance {
   @RegisterExtension static final RuleExplainer EXPLAINER = new RuleExplainer(LoginRules.CATALOGUE);
 
-  /** Strings with a meaning in patterns, SQL, LDAP filters, paths or files of lines. */
+  /**
+   * Strings that have a special meaning in patterns, SQL, LDAP filters, paths or line-based files.
+   */
   private static final List<String> SPECIAL =
       List.of("*", ".*", "%", "(", "\\", "'", "' OR '1'='1", "*)(a=*", "../a", ":", "\n", "\u00e9");
 

@@ -37,7 +37,7 @@ final class CrashImage {
     this(random, moment, false);
   }
 
-  /** With {@code endsAtGap}, a file ends where the first of its appended bytes is missing. */
+  /** If {@code endsAtGap} is set, a file is truncated at the first appended byte that was lost. */
   CrashImage(SplittableRandom random, long moment, boolean endsAtGap) {
     this.endsAtGap = endsAtGap;
     this.random = random;

@@ -22,8 +22,8 @@ import java.util.SplittableRandom;
  */
 final class RecordedProcess {
   /**
-   * The budget is small, so that an engine that flushes when its memory is full also flushes
-   * between barriers.
+   * The memory budget. It is small, so that an engine that flushes when its memory is full also
+   * flushes between barriers.
    */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 
@@ -51,8 +51,8 @@ final class RecordedProcess {
             Path.of(arguments[3]), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       for (int done = 0; done < commits; ) {
         // The engine is opened several times, because closing and opening also write to the disk.
-        // Closing is not a barrier, so batches since the last barrier may have to be committed
-        // again.
+        // Closing is not a durability barrier, so batches since the last barrier may have to be
+        // committed again.
         try (StorageEngine engine = backend.open(options)) {
           done = (int) Workload.content(engine).last();
           int end = Math.min(commits, done + COMMITS_PER_LIFE);

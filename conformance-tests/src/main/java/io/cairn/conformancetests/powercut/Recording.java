@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a recorded process to the files of one directory, and the moment from which each
- * is durable.
+ * The changes that a recorded process made to the files of one directory, and the moment from which
+ * each is durable.
  *
  * <p>Moments are line numbers in the strace output. A change is durable from the end of the first
  * sync that began after the change had ended.
@@ -154,7 +154,10 @@ final class Recording {
     return lastBefore(commits, moment);
   }
 
-  /** The number of the last commit before the last barrier that had ended before {@code moment}. */
+  /**
+   * The number of the last commit that is covered by a barrier which completed before {@code
+   * moment}.
+   */
   int coveredCommits(long moment) {
     return lastBefore(barriers, moment);
   }
@@ -340,8 +343,8 @@ final class Recording {
   private void marked(SystemCall call) {
     String[] words = new String(call.data(), US_ASCII).strip().split(" ", 2);
     NavigableMap<Long, Integer> marks = words[0].equals(COMMIT) ? commits : barriers;
-    // Commits are repeated after a close without a barrier, but the highest begun commit never
-    // decreases.
+    // Commits are repeated after a close without a barrier. Keep the highest commit number that has
+    // begun, so that the value never decreases.
     marks.put(call.begun(), Math.max(lastBefore(marks, NEVER), Integer.parseInt(words[1])));
   }
 

@@ -2,10 +2,10 @@
 /**
  * Power cuts for storage engines of any kind, native ones too.
  *
- * <p>A process opens an engine, commits and makes barriers while {@code strace} records its system
- * calls. From the recording, the kit builds images of what the disk may hold after a power failure.
- * Each image is opened, and must hold the content after some prefix of the commits that includes
- * everything before the last barrier (S4).
+ * <p>A process opens an engine, commits batches and runs durability barriers while {@code strace}
+ * records its system calls. From the recording, the kit builds images of what the disk may hold
+ * after a power failure. Each image is opened, and must hold the content after some prefix of the
+ * commits that includes everything before the last barrier (S4).
  *
  * <p>An image may have lost:
  *
@@ -17,9 +17,10 @@
  *       journaling file systems keep their order.
  * </ul>
  *
- * <p>Files that are mapped for writing are shared memory between processes, and images omit them or
- * fill them with garbage. This package works only on Linux. It depends neither on a plugin nor on
- * the internals of engines. Start reading at {@link io.cairn.conformancetests.powercut.PowerCuts}.
+ * <p>Files that are mapped for writing are treated as memory shared between processes, so images
+ * omit them or fill them with garbage. This package works only on Linux. It depends neither on a
+ * plugin nor on the internals of engines. Start reading at {@link
+ * io.cairn.conformancetests.powercut.PowerCuts}.
  */
 @NullMarked
 package io.cairn.conformancetests.powercut;

@@ -13,7 +13,7 @@ import io.grpc.Status.Code;
 import io.grpc.stub.MetadataUtils;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the Auth service while authentication is off, which is the default. */
+/** The rules of the Auth service while authentication is disabled, which is the default. */
 @ProtocolRules
 final class AuthRules {
   @Test

@@ -206,7 +206,7 @@ public final class Client implements AutoCloseable {
     toClose.push(cleanup);
   }
 
-  /** Makes the next call at each member log in again. */
+  /** Discards the tokens, so that the next call to each member logs in again. */
   void forgetTokens() {
     endpoints.forEach(Endpoint::forgetToken);
   }
@@ -238,8 +238,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Waits until every member has applied the writes of this test. Otherwise a watcher of the next
-   * test, which starts at its member's current revision, could receive their events.
+   * Waits until every member has applied the writes of this test. A watcher of the next test starts
+   * at its member's current revision, and could otherwise receive the events of these writes.
    */
   private void awaitOtherMembers() {
     Client member = this;

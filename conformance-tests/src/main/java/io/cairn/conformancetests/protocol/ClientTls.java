@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings of the kit's client, as etcdctl takes them. All files are PEM.
+ * The TLS settings of the kit's client, corresponding to etcdctl's options. All files are PEM.
  *
  * @param caFile the CAs that are trusted; null for those of the JDK
  * @param certFile the client's certificate chain, or null

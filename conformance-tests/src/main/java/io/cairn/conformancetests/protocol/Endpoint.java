@@ -34,7 +34,10 @@ final class Endpoint implements AutoCloseable {
   /** The deadline of a request: much longer than any request takes, even on a loaded machine. */
   private static final long CALL_SECONDS_MAX = 30;
 
-  /** HTTP/2's smallest flow control window: what a server may send before the client reads. */
+  /**
+   * HTTP/2's smallest flow control window, which is the number of bytes that a server may send
+   * before the client reads.
+   */
   private static final int WINDOW_BYTES_MIN = 65_535;
 
   private static final Metadata.Key<String> TOKEN =

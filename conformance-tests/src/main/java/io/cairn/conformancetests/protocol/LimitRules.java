@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Requests of unusual size or form. Sizes are those of a server with default options. */
 @ProtocolRules
 final class LimitRules {
-  /** The largest request that enters the log, with its envelope. */
+  /** The size of the largest request that is accepted into the log, including its envelope. */
   private static final int REQUEST_BYTES_MAX = 1_572_864;
 
   /** The largest message that a server reads. */
@@ -36,8 +36,8 @@ final class LimitRules {
   private static final int IDENTITY_BYTES_MAX = 256;
 
   /**
-   * Request IDs begin with the low 16 bits of the member ID, so one member in 256 has shorter
-   * request IDs.
+   * The minimum encoded size of a request ID. Request IDs begin with the low 16 bits of the member
+   * ID, so one member in 256 has shorter request IDs.
    */
   static int idBytesMin(long memberId) {
     return Math.min(ID_BYTES_MAX - 1, CodedOutputStream.computeUInt64SizeNoTag(memberId << 48));

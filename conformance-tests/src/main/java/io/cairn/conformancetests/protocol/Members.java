@@ -67,7 +67,10 @@ final class Members implements AutoCloseable {
     return new Members(endpoints, version, authenticates, runContext);
   }
 
-  /** Probes with a login without a name, because etcd 3.4 has no AuthStatus. */
+  /**
+   * Checks whether authentication is enabled by attempting a login with an empty name, because etcd
+   * 3.4 has no AuthStatus method.
+   */
   private static boolean authenticates(Endpoint endpoint, String url) throws CannotRunException {
     try {
       var _ = endpoint.authenticate(new Login("", ""));

@@ -81,7 +81,10 @@ public final class ProtocolKit implements KitCommand {
         skip.equals("true"));
   }
 
-  /** As in etcdctl, a separate password makes a colon part of the name. */
+  /**
+   * Reads the login from the options. As in etcdctl, if the password is given separately, a colon
+   * is part of the user name.
+   */
   private static Optional<Login> login(Options options) throws CannotRunException {
     Optional<String> user = options.find("--user");
     Optional<String> password = options.find("--password");

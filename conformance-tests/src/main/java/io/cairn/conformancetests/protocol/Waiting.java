@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 
 /** Calls that wait in the queue of a lock or an election. */
 final class Waiting {
-  /** Longer than any test, so that only a revocation ends the lease. */
+  /**
+   * The TTL of the leases. It is longer than any test, so that a lease never expires before it is
+   * revoked.
+   */
   static final long TTL_SECONDS = 600;
 
   /**
@@ -25,7 +28,7 @@ final class Waiting {
 
   private Waiting() {}
 
-  /** The key with which a lease queues under a name. */
+  /** The key that represents a lease in the queue of the named lock or election. */
   static ByteString keyOf(ByteString name, long lease) {
     return name.concat(Requests.bytes("/" + Long.toHexString(lease)));
   }

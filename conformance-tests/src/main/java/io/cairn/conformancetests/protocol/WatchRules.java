@@ -218,8 +218,8 @@ final class WatchRules {
       watchers.send(request);
     }
     long promised = eventsAfterNotices(watchers, puts, 0);
-    // So far, the test may never have seen an event after a notification. The next event is certain
-    // to follow one.
+    // The test may not yet have seen an event that follows a notification. The next event is
+    // certain to follow a notification.
     promised = Math.max(promised, watchers.progress().getHeader().getRevision());
     var _ = client.put(client.key("last"), "1");
     var _ = eventsAfterNotices(watchers, 1, promised);
@@ -278,8 +278,8 @@ final class WatchRules {
         assertThat(response.getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
       }
     }
-    // So far, the test may never have seen a notification after an event. The next notification is
-    // certain to follow one.
+    // The test may not yet have seen a notification that follows an event. The next notification is
+    // certain to follow an event.
     assertThat(watchers.progress().getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
   }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Watch: no event is lost or repeated, whenever a watcher begins. */
 @ProtocolRules
 final class WatchStreamRules {
-  /** A larger response is split, if its watcher allows it. */
+  /** The size above which a response is split into fragments, if its watcher allows that. */
   private static final int FRAGMENT_BYTES_MAX = 2 * 1024 * 1024;
 
   private static final int LARGE_VALUE_BYTES = 1_000_000;

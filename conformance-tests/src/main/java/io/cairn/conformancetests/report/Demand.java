@@ -3,7 +3,7 @@ package io.cairn.conformancetests.report;
 
 /** How strictly a contract requires a rule, in the sense of RFC 2119. */
 public enum Demand {
-  /** A subject that breaks it does not conform. */
+  /** A subject that breaks the rule does not conform. */
   MUST,
   /**
    * A subject may break the rule only for a good reason. The report names the broken rule, but the

@@ -24,7 +24,8 @@ public final class Options {
   }
 
   /**
-   * Parses the arguments. One of the {@code switches} without a value means {@code true}.
+   * Parses the arguments. An option in {@code switches} may be given without a value, which means
+   * {@code true}.
    *
    * @throws CannotRunException if an argument is not an option, or has no value
    */

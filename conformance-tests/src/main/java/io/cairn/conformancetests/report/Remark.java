@@ -19,9 +19,15 @@ public enum Remark {
   DECLINED("declined"),
   /** The test does not apply to a subject with these capabilities. It does not count as passed. */
   NOT_APPLICABLE("not applicable"),
-  /** The test could not examine its subject. It does not count as passed; the verdict names it. */
+  /**
+   * The test could not examine its subject. It does not count as passed, and the verdict mentions
+   * this remark.
+   */
   NOT_TRIED("not tried"),
-  /** The test passed but found a weakness that users must know. The verdict names it. */
+  /**
+   * The test passed but found a weakness that users must know about. The verdict mentions the
+   * weakness.
+   */
   CAVEAT("caveat"),
   /** The test describes what it examined. */
   EXAMINED("examined");

@@ -11,8 +11,8 @@ import org.opentest4j.AssertionFailedError;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Begins the message of a failed test with the broken rule and the most likely cause, even where no
- * report is written, as in an IDE or a build. The measured and expected values follow.
+ * Prefixes the message of a failed test with the broken rule and the most likely cause. The actual
+ * and expected values follow. This also works where no report is written, as in an IDE or a build.
  */
 public final class RuleExplainer implements TestExecutionExceptionHandler {
   private final Catalogue catalogue;

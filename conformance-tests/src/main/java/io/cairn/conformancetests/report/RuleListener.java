@@ -30,7 +30,7 @@ import org.junit.platform.launcher.TestPlan;
 /**
  * Combines the results of tests into outcomes of rules.
  *
- * <p>A test belongs to the rules that the nearest {@link TestsRule} around it names. A test can
+ * <p>A test belongs to the rules named by the nearest enclosing {@link TestsRule}. A test can
  * qualify its result with a {@link Remark}.
  */
 final class RuleListener implements TestExecutionListener {
@@ -160,7 +160,7 @@ final class RuleListener implements TestExecutionListener {
     tallies(test).forEach(tally -> tally.notes.add(note));
   }
 
-  /** The tallies of the rules that the test names and the catalogue has. */
+  /** The tallies of the test's rules. Rules that are not in the catalogue are omitted. */
   private List<Tally> tallies(TestIdentifier test) {
     List<Tally> found = new ArrayList<>();
     for (String id : rules(test)) {

@@ -116,7 +116,7 @@ final class Runner {
 
   /**
    * Resolves the file of a report. An examination takes a long time, so an invalid path is rejected
-   * first.
+   * before it starts.
    */
   private static Optional<Path> fileFor(Optional<String> name) throws CannotRunException {
     if (name.isEmpty()) {

@@ -10,8 +10,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A client that has no certificate and accepts any server certificate, so that only the listener
- * can fail the handshake.
+ * A client that has no certificate and accepts any server certificate, so that a handshake can fail
+ * only because of the listener.
  */
 final class Anonymous extends X509ExtendedTrustManager {
   private Anonymous() {}

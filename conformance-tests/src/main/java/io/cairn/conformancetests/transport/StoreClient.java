@@ -20,7 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A client of etcd's API over gRPC, with a connection of its own. Threads: any. */
+/** A client of etcd's API over gRPC, with its own connection. Threads: any. */
 final class StoreClient implements AutoCloseable {
   private static final long CALL_SECONDS_MAX = 30;
 

@@ -156,7 +156,7 @@ public abstract class TransportConformance extends TransportSuite {
                   4));
     }
 
-    /** None of these requests could succeed, but only the store may decide that. */
+    /** All of these requests are invalid, but only the store may reject them, not the transport. */
     @Test
     void invalidRequestsReachStore() throws Exception {
       KVGrpc.KVBlockingStub kv = served().kv();

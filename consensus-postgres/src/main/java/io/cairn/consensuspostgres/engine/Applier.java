@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Queues committed entries for the apply lane, and makes all calls of that lane (C9). */
+/**
+ * Queues committed entries for the apply lane, and makes all state machine calls that run on that
+ * lane (C9).
+ */
 @ThreadSafe
 final class Applier {
   private static final long QUEUED_BYTES_MAX = 4 << 20;
@@ -34,10 +37,13 @@ final class Applier {
   // it.
   private final AtomicLong queuedBytes = new AtomicLong();
 
-  // Written by the apply lane; any thread reads one immutable value.
+  // Written by the apply lane. The value is immutable, so any thread may read it.
   private volatile AppliedPoint point;
 
-  /** Calls {@code wake} when the queue has room again, or the term or the members have changed. */
+  /**
+   * Calls {@code wake} when the queue can accept entries again, or when the term or the membership
+   * has changed.
+   */
   Applier(StateMachine machine, Lane lane, Runnable wake) {
     this.machine = machine;
     this.lane = lane;

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Measures how long the other members have been silent, by this member's clock.
  *
- * <p>Silence counts only while this member reaches the journal, because an outage of the database
- * silences all members.
+ * <p>Silence is counted only while this member can reach the journal, because an outage of the
+ * database silences all members.
  */
 @OnLane("journal")
 final class Attendance {
@@ -27,8 +27,8 @@ final class Attendance {
   private volatile long observedNanos;
 
   /**
-   * A member that is silent for {@code gapNanos} counts as absent. A gap of that length in this
-   * member's own observation counts as an interruption.
+   * A member that is silent for {@code gapNanos} counts as absent. If this member cannot observe
+   * the others for that long, it measures their silence from zero again.
    */
   Attendance(long gapNanos) {
     this.gapNanos = gapNanos;

@@ -12,13 +12,16 @@ import java.util.zip.CRC32C;
 /**
  * The encoding of a batch: its entries, followed by their CRC-32C.
  *
- * <p>An entry has a kind (1 byte), a member (8 bytes, only for a change), a length (4 bytes) and a
- * payload. Numbers are big endian. The chunks of a snapshot are batches whose payloads are parts.
+ * <p>An entry has a kind (1 byte), a member (8 bytes, only for a membership change), a length (4
+ * bytes) and a payload. Numbers are big endian. The chunks of a snapshot are batches whose payloads
+ * are snapshot parts.
  */
 final class BatchFormat {
   private static final byte COMMAND = 0;
 
-  /** The stored kind of a change is its position in this list plus one. */
+  /**
+   * A membership change is stored with a kind byte that equals its position in this list plus one.
+   */
   private static final List<Kind> KINDS =
       List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.PROMOTE, Kind.REMOVE, Kind.UPDATE);
 

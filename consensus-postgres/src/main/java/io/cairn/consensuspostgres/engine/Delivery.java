@@ -45,8 +45,8 @@ final class Delivery {
   }
 
   /**
-   * Passes on the entries that follow {@link #held}, from {@code batches} and from the batches of
-   * this process, which need not be read back.
+   * Delivers the entries that follow {@link #held}. They come from {@code batches}, and from the
+   * batches that this process appended itself, which need not be read back from the journal.
    *
    * @throws IllegalArgumentException if a batch is damaged
    */
@@ -59,7 +59,7 @@ final class Delivery {
       if (!addOwn()) {
         long index = batch.first();
         for (Entry entry : BatchFormat.decode(batch.data())) {
-          // A state machine may have stopped in the middle of a batch.
+          // The state machine may already have applied the first entries of this batch.
           if (index++ > held) {
             add(entry, batch.term(), null);
           }

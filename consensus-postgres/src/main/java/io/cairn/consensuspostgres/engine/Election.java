@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which member leads. A term begins with a compare-and-set in the journal, which also
- * appends an empty entry, so each term has one leader. Timeouts only decide when a member tries.
+ * appends an empty entry, so each term has one leader. Timeouts only decide when a member
+ * campaigns.
  */
 @OnLane("journal")
 final class Election {
-  /** A transfer that began in {@code term}. */
+  /** A leadership transfer that began in {@code term}. */
   private record Transfer(long to, long term, long deadlineNanos, CompletableFuture<Void> done) {}
 
   private final long self;
@@ -54,7 +55,7 @@ final class Election {
     this.timeoutNanos = electionNanos + electionNanos / 100 * rng.below(50);
   }
 
-  /** The leadership that a confirmed head shows. */
+  /** Returns the leadership according to a head that the journal has confirmed. */
   Leadership observe(Head head, Configuration configuration) {
     if (spentTerm < 0) {
       spentTerm = head.term();
@@ -78,7 +79,8 @@ final class Election {
     if (wanted != null && wanted.term == head.term()) {
       return nextTerm(head, wanted.to);
     }
-    // A member that has applied an entry of the term knows that its leader was a voter.
+    // Campaign only after applying an entry of the current term. By then this member has also
+    // applied the change that made the leader of that term a voter.
     Configuration members = applied.configuration();
     if (applied.term() < head.term() || !members.isVoter(self)) {
       return null;

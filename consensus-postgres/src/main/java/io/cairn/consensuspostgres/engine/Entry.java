@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An entry of the log, without its index and term.
  *
- * @param payload the command, or the context of the change
+ * @param payload the command, or the context of the membership change
  */
 record Entry(Bytes payload, @Nullable ConfigurationChange change) {
   /** The entry that begins a term. */

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
  * The epoch and the applied index therefore identify its state after any crash (J5).
  *
  * @param epoch the newest epoch that the member has seen, 0 for none
- * @param seen an index that the journal was found to lack, so that a restart does not hide the
- *     loss; otherwise 0
+ * @param seen an index that was found missing from the journal, or 0. It is recorded so that the
+ *     loss is still detected after a restart
  */
 record EpochFile(long epoch, long seen) {
   private static final String DIRECTORY = "member";

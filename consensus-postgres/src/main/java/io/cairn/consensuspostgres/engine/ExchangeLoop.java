@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs exchanges with the journal, one at a time. A proposal, a read, a hint, missing entries or
- * the heartbeat triggers an exchange. Everything that arrives during an exchange shares the next
- * one.
+ * the heartbeat triggers an exchange. All requests that arrive during an exchange are combined into
+ * the next exchange.
  *
- * <p>After a failure the next exchange carries no batch. It fences the failed exchange, and its
- * receipt shows whether the batch was appended. Only then is the batch sent again (C3).
+ * <p>After a failure the next exchange carries no batch. That exchange fences the failed one, and
+ * the receipt in its response shows whether the batch was appended. Only then is the batch sent
+ * again (C3).
  */
 @OnLane("journal")
 final class ExchangeLoop {
@@ -69,8 +70,8 @@ final class ExchangeLoop {
   private long hintedIndex;
   private long confirmedNanos;
 
-  // Written by the journal lane; any thread reads immutable values. The leadership is replaced
-  // before a response completes any reads (C16).
+  // Written by the journal lane. The values are immutable, so any thread may read them. The
+  // leadership is updated before a response completes any reads (C16).
   private volatile @Nullable Head head;
   private volatile Leadership leadership;
 
@@ -298,7 +299,8 @@ final class ExchangeLoop {
     head = confirmed;
     confirmedNanos = environment.time().nanos();
     proposals.settle(response.receipt());
-    // A database with a full disk may still confirm exchanges that carry no batch.
+    // A database with a full disk may still confirm exchanges that carry no batch. Such an exchange
+    // therefore ends an outage only if no proposal is waiting.
     if (hadAppend || !proposals.hasWaiting()) {
       outage.ended(hadAppend);
     }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  *
  * <p>The leader repeats three steps. It closes the current segment when the segment is large
  * enough, stores a snapshot that covers the segment, and drops the segment. The head shows which
- * step is next, so any leader can go on.
+ * step is next, so a new leader can continue the sequence.
  */
 @OnLane("journal")
 final class Housekeeping {
@@ -38,8 +38,8 @@ final class Housekeeping {
   private long nextStepNanos;
 
   /**
-   * Attempts to replace the snapshot back off, because each one may fill the disk of the database
-   * again.
+   * The earliest time of the next attempt to store a snapshot. Attempts back off, because each one
+   * may fill the disk of the database again.
    */
   private long nextStoreNanos;
 

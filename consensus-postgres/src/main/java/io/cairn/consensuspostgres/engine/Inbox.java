@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Passes proposals and reads from any thread to the journal lane, and bounds proposals (C6). */
+/**
+ * Passes proposals and reads from any thread to the journal lane, and limits the pending proposals
+ * (C6).
+ */
 @ThreadSafe
 final class Inbox {
   /** The fraction 1/RESERVE of each bound is reserved for clients that are not busy. */
@@ -30,7 +33,7 @@ final class Inbox {
   private long bytes;
   private boolean closed;
 
-  /** Calls {@code wake}, without the lock, whenever the inbox ceases to be empty. */
+  /** Calls {@code wake}, without the lock, whenever an empty inbox receives an item. */
   Inbox(ConsensusOptions options, Runnable wake) {
     this.countMax = options.waitingProposalsMax();
     this.bytesMax = options.waitingBytesMax();
@@ -75,7 +78,10 @@ final class Inbox {
     return true;
   }
 
-  /** Moves everything that is queued. Proposals count toward the bounds until their release. */
+  /**
+   * Moves all queued proposals and reads to the given collections. A proposal counts toward the
+   * limits until it is released.
+   */
   synchronized void drainTo(Collection<PendingProposal> toProposals, Collection<Read> toReads) {
     toProposals.addAll(proposals);
     toReads.addAll(reads);

@@ -40,7 +40,7 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   /** The minimum segment size at which a server stores a snapshot. */
   public static final long SEGMENT_BYTES_MIN = 16 << 20;
 
-  /** The surroundings of the engine. The disk is the member's data directory. */
+  /** The environment in which the engine runs. The disk is the member's data directory. */
   public record Environment(
       Disk disk,
       Scheduler scheduler,

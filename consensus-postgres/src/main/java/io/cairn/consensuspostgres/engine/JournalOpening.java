@@ -11,7 +11,10 @@ import io.cairn.spi.environment.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Finds the cluster of a journal for a new member, and retries until the database responds. */
+/**
+ * Determines for a new member which cluster a journal belongs to. It retries until the database
+ * responds.
+ */
 @OnLane("journal-opening")
 public final class JournalOpening {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);

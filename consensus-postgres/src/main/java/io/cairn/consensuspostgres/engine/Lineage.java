@@ -65,7 +65,10 @@ final class Lineage {
     seen = head.index();
   }
 
-  /** Records the loss, and returns the message with which the member stops. */
+  /**
+   * Records that the journal has lost entries, and returns the error message with which the member
+   * stops.
+   */
   String lost() {
     record(new EpochFile(epoch, seen));
     return ("the journal in %s lacks entries that this member has seen, up to index %d: the"

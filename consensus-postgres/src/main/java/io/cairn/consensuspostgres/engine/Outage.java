@@ -31,7 +31,10 @@ final class Outage {
     this.location = location;
   }
 
-  /** The first failure is retried at once, because most are broken connections. */
+  /**
+   * Records a failure. The first failure is retried at once, because most failures are broken
+   * connections.
+   */
   void failed(String why) {
     pauseTicks = Math.min(failures, PAUSE_TICKS_MAX);
     failures = pauseTicks + 1;
@@ -45,8 +48,8 @@ final class Outage {
   }
 
   /**
-   * A full database still confirms exchanges without a batch, so the message says which kind has
-   * succeeded.
+   * Records the end of an outage. A database with a full disk still confirms reads, so the log
+   * message says whether a write or only a read has succeeded.
    */
   void ended(boolean wrote) {
     if (failures > 0) {

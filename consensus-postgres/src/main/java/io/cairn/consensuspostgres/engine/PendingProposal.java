@@ -23,7 +23,7 @@ final class PendingProposal {
     return proposal == null;
   }
 
-  /** Returns the proposer's object at the first call, and null afterwards (C3). */
+  /** Returns the proposer's {@code Proposal} on the first call, and null on later calls (C3). */
   @Nullable Proposal resolve() {
     Proposal first = proposal;
     proposal = null;

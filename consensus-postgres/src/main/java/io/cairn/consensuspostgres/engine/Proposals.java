@@ -96,7 +96,10 @@ final class Proposals {
     return next != null && next.first() == first ? appended.removeFirst() : null;
   }
 
-  /** Resolves a batch, and returns the proposers' objects; null for those that timed out. */
+  /**
+   * Resolves a batch, and returns the proposers' {@code Proposal} objects. The list has null for
+   * each proposal that timed out.
+   */
   List<@Nullable Proposal> resolve(Appended batch) {
     List<@Nullable Proposal> objects = new ArrayList<>(batch.proposals().size());
     int count = 0;

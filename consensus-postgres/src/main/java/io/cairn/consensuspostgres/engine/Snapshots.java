@@ -26,7 +26,7 @@ final class Snapshots {
 
   /**
    * The chunk size for an upload that competes with writes. Chunks must be larger than batches, or
-   * the upload never catches up.
+   * the log grows faster than the snapshot is uploaded.
    */
   private static final int HURRIED_CHUNK_BYTES = 4 << 20;
 

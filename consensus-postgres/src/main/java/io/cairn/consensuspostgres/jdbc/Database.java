@@ -16,7 +16,7 @@ import java.util.Properties;
  * Where a journal is, and how to log in.
  *
  * @param passwordFile is read at each connection, so that the password can be changed
- * @param password applies if neither the file nor the URL has one
+ * @param password is used if neither the file nor the URL contains a password
  * @param acceptsAsynchronousStandbys whether the operator accepts that a fail-over loses commits
  */
 public record Database(
@@ -57,7 +57,10 @@ public record Database(
     return properties;
   }
 
-  /** The driver must be told the algorithm of a key in PEM form. It reports unreadable files. */
+  /**
+   * Returns the algorithm of a PEM key, which the driver must be told. An unreadable file is left
+   * for the driver to report.
+   */
   private static String keyAlgorithm(String file) {
     try {
       String base64 = Files.readString(Path.of(file)).replaceAll("-----[A-Z ]+-----", "");

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.postgresql.PGProperty;
 
 /**
- * The address of a database, as libpq or JDBC writes it. No message of this class contains a value
- * that could be a password.
+ * The address of a database, in the syntax of libpq or JDBC. No message of this class contains a
+ * value that could be a password.
  */
 public final class DatabaseUrl {
   private static final String DEFAULT_PORT = "5432";

@@ -30,7 +30,7 @@ final class ServerCheck {
   private final EventLog log;
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-  // Set by the first check that passes, on any lane.
+  // Set by the first successful check, which may run on any lane.
   private volatile boolean passed;
 
   ServerCheck(Database database, EventLog log) {
@@ -64,8 +64,9 @@ final class ServerCheck {
   }
 
   /**
-   * Refuses a server that has only asynchronous standbys. A running member only warns, because a
-   * new primary may have such standbys for a while.
+   * Refuses a server that has only asynchronous standbys. After an earlier check has passed, this
+   * method only logs a warning, because a newly promoted primary may have such standbys for a
+   * while.
    */
   private void asynchronous(String standbys) {
     String message =

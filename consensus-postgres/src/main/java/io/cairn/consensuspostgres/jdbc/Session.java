@@ -148,7 +148,7 @@ final class Session {
 
   private void track(Socket opened) {
     socket = opened;
-    // The driver may try again on another socket, without TLS or with it.
+    // The driver may retry on a new socket, with or without TLS, so close that socket too.
     if (closed || timedOut) {
       closeSocket();
     }
@@ -176,7 +176,7 @@ final class Session {
     return database.url().hosts().get(host) + ": " + why;
   }
 
-  /** Ends a call that has passed its deadline. Any thread. */
+  /** Aborts a call that has passed its deadline. Any thread may call this method. */
   void watch() {
     if (working && time.nanos() - deadlineNanos > 0) {
       timedOut = true;
@@ -184,7 +184,7 @@ final class Session {
     }
   }
 
-  /** Ends the call in flight, and fails all later ones. Any thread. */
+  /** Aborts the call in flight, and makes all later calls fail. Any thread may call this method. */
   void close() {
     closed = true;
     if (working) {

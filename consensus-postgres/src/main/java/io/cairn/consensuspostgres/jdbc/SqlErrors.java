@@ -6,7 +6,10 @@ import java.util.Objects;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
-/** Describes the errors of the driver for operators, by the codes of PostgreSQL's appendix A. */
+/**
+ * Describes the errors of the driver for operators, based on the error codes in appendix A of the
+ * PostgreSQL manual.
+ */
 final class SqlErrors {
   static final String LOCK_NOT_AVAILABLE = "55P03";
 

@@ -3,8 +3,8 @@
  * The journal in a PostgreSQL database, through its JDBC driver.
  *
  * <p>The logic of the journal is in the functions of {@code schema.sql}, so that each call is one
- * statement, one transaction and one round trip. Nothing is kept in the session, so a pooler in
- * transaction mode may stand in between. This package must never know what a batch contains. Start
+ * statement, one transaction and one round trip. Nothing is kept in the session, so a connection
+ * pooler in transaction mode can be used. This package must never know what a batch contains. Start
  * reading at {@link io.cairn.consensuspostgres.jdbc.PostgresJournal}.
  */
 @NullMarked

@@ -20,7 +20,10 @@ public record Head(
     long boundary,
     long segmentBytes,
     StoredSnapshot snapshot) {
-  /** Whether an empty member can recover. Only a journal that is being seeded is incomplete. */
+  /**
+   * Whether a member without data can recover from this journal. A journal is incomplete only while
+   * it is being created from a member's existing state.
+   */
   public boolean isComplete() {
     return snapshot.index() >= start;
   }

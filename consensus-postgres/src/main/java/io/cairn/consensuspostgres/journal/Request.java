@@ -5,7 +5,7 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's half of an exchange.
+ * The request that a member sends in an exchange.
  *
  * @param sequence increases with each exchange of the process
  * @param epoch the newest epoch that the member has seen, 0 for none

@@ -14,9 +14,10 @@
  *       primary therefore cannot respond.
  *   <li>J3 After a failed stage the outcome is unknown: the transaction may still commit.
  *   <li>J4 An exchange fences all earlier exchanges of its member, which then have no effect.
- *   <li>J5 The journal begins a new <em>epoch</em> whenever it finds itself in another run of the
- *       database server, and records where the former epoch ended. It appends nothing for a member
- *       that has seen an epoch or an index that it lacks.
+ *   <li>J5 The journal begins a new <em>epoch</em> whenever it detects that the database server has
+ *       been restarted or replaced, and records where the former epoch ended. It appends nothing
+ *       for a member
+ *       that has seen an epoch or an index that the journal lacks.
  *   <li>J6 Batches are dropped only below a complete snapshot.
  * </ul>
  *

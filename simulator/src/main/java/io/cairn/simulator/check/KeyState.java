@@ -65,7 +65,7 @@ final class KeyState {
   /**
    * An existing key.
    *
-   * @param modRevision {@link #UNKNOWN} if the put was never answered
+   * @param modRevision {@link #UNKNOWN} if the put got no response
    * @param print a hash of the cell and its key
    */
   private record Cell(

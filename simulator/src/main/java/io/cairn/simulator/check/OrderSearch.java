@@ -115,8 +115,8 @@ final class OrderSearch {
    *
    * <p>Revisions in responses never decrease. Among the operations that certainly took effect, only
    * those with the lowest revision qualify, and writes come first. Operations with an unknown
-   * outcome are tried last, latest call first, and only if a revision is free for them and they
-   * affect a later operation.
+   * outcome are tried last, latest call first, and only if they affect a later operation and an
+   * unused revision is available.
    */
   private Candidates candidates() {
     List<Node> certain = new ArrayList<>();
@@ -188,8 +188,8 @@ final class OrderSearch {
   }
 
   /**
-   * Sorts the operations with an unknown outcome so that those which a completed operation depends
-   * on come first.
+   * Sorts the operations with an unknown outcome. An operation comes first if a completed operation
+   * depends on it.
    */
   private void orderUnknownByUse(Frame frame) {
     List<Node> certain = frame.candidates.subList(0, frame.certain);
@@ -321,7 +321,8 @@ final class OrderSearch {
    *
    * @param nodes the operations, beginning with those that certainly took effect
    * @param certain how many of them certainly took effect
-   * @param lowest their revision, which no operation with an unknown outcome may exceed
+   * @param lowest the revision of the operations that certainly took effect. No operation with an
+   *     unknown outcome may exceed it
    */
   private record Candidates(List<Node> nodes, int certain, long lowest) {}
 

@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a history in linear time. Once the log is known, every write has one correct response and
- * every read has only a few.
+ * every read has only a few possible responses.
  *
  * <p>The log is replayed through the model. A successful write must be in the log once, and its
  * response must equal the model's. A refused write must be absent from the log, or be refused by
  * the model for the same reason. A write with an unknown outcome is in the log at most once.
  *
  * <p>Real-time order is checked next. If one operation returns before another is called, the second
- * has a later entry and no lower revision. A linearizable read shows a revision between the highest
- * revision that any client had seen when the read was called and the highest revision that existed
- * when it returned.
+ * has a later entry and no lower revision. The revision of a linearizable read is at least the
+ * highest revision that any client had seen when the read was called. It is at most the highest
+ * revision that existed when the read returned.
  */
 @OnLane("owner")
 public final class OrderedCheck {
@@ -58,8 +58,8 @@ public final class OrderedCheck {
   private final Map<Long, Long> indexes = new HashMap<>();
 
   /**
-   * The revision and the compact revision over time. Each value counts from when the first member
-   * reached it.
+   * The revision and the compact revision over time. Each value applies from the time at which the
+   * first member reached it.
    */
   private final Timeline revisions = new Timeline();
 
@@ -172,7 +172,10 @@ public final class OrderedCheck {
     }
   }
 
-  /** The replay relies on the product's permission checks, so they have to agree with the model. */
+  /**
+   * Checks that the product's permission check agrees with the model, because the replay relies on
+   * the product's check.
+   */
   private void comparePermission(Operation operation) {
     io.cairn.spi.store.Operation request =
         switch (operation.call()) {
@@ -292,8 +295,8 @@ public final class OrderedCheck {
   }
 
   /**
-   * After losing a permission, a user cannot read what is written later: the read must have been
-   * allowed at some moment between its call and its response.
+   * Checks that a read was permitted at some moment between its call and its response. A user who
+   * has lost a permission must not read data that is written later.
    */
   private void checkPermission(Operation operation, io.cairn.spi.store.Operation read) {
     long last = access.at(operation.returnedNanos(), 0);

@@ -47,8 +47,8 @@ public final class RaftDecisions {
   /**
    * The start of a read.
    *
-   * @param step the number of steps of all cores until then
-   * @param commit the highest commit index of any leader until then
+   * @param step the number of steps that all cores had taken when the read started
+   * @param commit the highest commit index of any leader when the read started
    */
   public record ReadStart(long step, long commit) {}
 
@@ -131,7 +131,8 @@ public final class RaftDecisions {
           "member %d commits entry %d, but leaders have committed only %d"
               .formatted(core.self(), role.commit(), commit));
     }
-    // The commit index of a first step counts too: founders start with committed entries.
+    // Include the commit index of a core's first step, because initial members start with committed
+    // entries.
     commit = Math.max(commit, role.commit());
     process.role = role;
     process.configuration = core.configuration();

@@ -97,7 +97,10 @@ public final class Rights {
     return covers(user, Permission.Kind.WRITE, range) && (!returnsPrevious || mayRead(user, range));
   }
 
-  /** The first uncovered key is either the start of the range or the end of a grant. */
+  /**
+   * Whether the user's grants cover a range. The first uncovered key can only be the start of the
+   * range or the end of a grant.
+   */
   private boolean covers(String user, Permission.Kind kind, KeyRange range) {
     if (!enabled || assignments.contains(new Assignment(user, Users.ROOT))) {
       return true;

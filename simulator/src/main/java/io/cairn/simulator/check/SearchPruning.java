@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>no other change has the revision of an acknowledged change;
  *   <li>a value that is written only once shows when an unacknowledged put of it took effect;
- *   <li>a key-value that was read at a revision was not overwritten or deleted before that
- *       revision, its version is fixed, and its key has existed since its create revision.
+ *   <li>if a key-value was read at a revision, it was not overwritten or deleted before that
+ *       revision. Its version is then known, and its key has existed since its create revision.
  * </ul>
  */
 @OnLane("owner")
@@ -62,7 +62,10 @@ final class SearchPruning {
     }
   }
 
-  /** Hashes only a prefix, because long values are read often and differ in their first bytes. */
+  /**
+   * Hashes only a prefix of the value, because large values are read often and differ in their
+   * first bytes.
+   */
   private static int hashOf(Bytes value) {
     return value.slice(0, Math.min(value.length(), HASHED_BYTES)).hashCode();
   }
@@ -131,7 +134,7 @@ final class SearchPruning {
     }
   }
 
-  /** The lowest revision above {@code revision} that an unanswered operation may have. */
+  /** The lowest revision above {@code revision} that an operation without a response may have. */
   long nextFree(long revision) {
     return revision + 1 < Integer.MAX_VALUE ? taken.nextClearBit((int) revision + 1) : revision + 1;
   }
@@ -163,8 +166,8 @@ final class SearchPruning {
   }
 
   /**
-   * The version of the key with this create revision at the first revision after {@code revision}
-   * that a response shows; {@link Long#MAX_VALUE} if there is none.
+   * Returns the next version of a key that a response shows after {@code revision}, or {@link
+   * Long#MAX_VALUE} if there is none. Only versions with this create revision are considered.
    */
   long versionAfter(Bytes key, long createRevision, long revision) {
     NavigableMap<Long, Long> seen = versionsOf.get(new Created(key, createRevision));

@@ -71,9 +71,9 @@ public final class StoreModel {
   private final NavigableMap<Long, Long> leases = new TreeMap<>();
 
   /**
-   * The production implementation of access control. Each member's state must match it, also after
-   * recovery or a snapshot. {@link OrderedCheck} compares its decisions with those of {@link
-   * #rights}.
+   * The production implementation of access control. Each member's access control state must match
+   * this instance, even after recovery or a snapshot. {@link OrderedCheck} compares its decisions
+   * with those of {@link #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
 
@@ -235,7 +235,7 @@ public final class StoreModel {
     return switch (command) {
       case Command.Put(PutRequest put) ->
           entry(() -> {
-            // A transaction makes these checks in the opposite order.
+            // In a transaction, the store makes these checks in the opposite order.
             checkLease(put);
             checkPresence(put);
             return put(put, header(revision + 1));

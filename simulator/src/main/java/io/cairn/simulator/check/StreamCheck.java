@@ -64,8 +64,8 @@ final class StreamCheck {
   }
 
   /**
-   * Compaction may remove the rest of a revision; clients then drop the fragments that they have
-   * received.
+   * Whether a message may follow a fragment. Compaction may remove the rest of a revision; clients
+   * then drop the fragments that they have received.
    */
   private static boolean goesOnOrEnds(Said said) {
     return said.kind() == Kind.EVENTS

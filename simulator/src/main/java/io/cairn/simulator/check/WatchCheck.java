@@ -208,7 +208,10 @@ public final class WatchCheck {
     return isLegal ? null : difference("previous key-value", previous, received.previous());
   }
 
-  /** Names the offset too, because the text of a long value is abbreviated. */
+  /**
+   * Describes a difference, including its offset, because a large value is abbreviated when
+   * printed.
+   */
   private static String difference(String part, Bytes expected, Bytes received) {
     return "the %s differs at byte %d: expected %s, received %s"
         .formatted(

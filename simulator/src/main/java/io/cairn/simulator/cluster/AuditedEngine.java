@@ -16,9 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine whose commits are checked against O4. The applied index must be committed in one batch
- * with the term, revision and compact revision as of that entry, and with every change of the small
- * tables. No record may be committed after its revision has been committed. This class also
+ * An engine whose commits are checked against O4. The batch that commits an applied index must also
+ * contain the term, the revision and the compact revision as of that entry, and every change to the
+ * small tables. No record may be committed after its revision has been committed. This class also
  * compares the content that all engines must share as of an entry (I7). An engine that is receiving
  * a snapshot is not checked until the snapshot is complete.
  */

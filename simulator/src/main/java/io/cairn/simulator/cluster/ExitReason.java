@@ -26,7 +26,7 @@ record ExitReason(String what, Throwable cause) {
     return false;
   }
 
-  /** Whether other members have refused the member's directory. */
+  /** Whether other members have rejected this member's data directory. */
   boolean isRefusedByOthers() {
     return what.startsWith(KNOWN_OTHERWISE);
   }

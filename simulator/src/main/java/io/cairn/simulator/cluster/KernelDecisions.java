@@ -22,7 +22,8 @@ public final class KernelDecisions {
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
   /**
-   * The latest request time of a read index received by a member that was entitled to renew leases.
+   * The request time of the newest read index received by a member that was entitled to renew
+   * leases.
    */
   private long lessorConfirmed;
 
@@ -40,8 +41,8 @@ public final class KernelDecisions {
   /**
    * Records that a member has received a read index.
    *
-   * @param isLessor whether the member has been the leader since it requested the index, and had
-   *     applied an entry of its term by then
+   * @param isLessor whether the member has been the leader ever since it requested the index, and
+   *     had applied an entry of its term before that request
    */
   void confirmed(SimulatedMember member, long askedAt, boolean isLessor) {
     confirmed.merge(member.id(), askedAt, Math::max);
@@ -69,7 +70,10 @@ public final class KernelDecisions {
     }
   }
 
-  /** As in etcd, a nested transaction goes through the log even if it only reads. */
+  /**
+   * Whether a call needs a read index. As in etcd, a nested transaction goes through the log even
+   * if it only reads.
+   */
   private static boolean needsReadIndex(Call call) {
     boolean isNested =
         call instanceof Call.Txn(TxnRequest txn)

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * Checks the effects of all cores, what becomes durable, and the messages that are sent: I2, I3, I6
- * and the obligations O1 to O3 of the shell. docs/simulator.md has the names.
+ * and the obligations O1 to O3 of the shell. docs/simulator.md defines these names.
  */
 @OnLane("simulation")
 public final class LogInvariants {
@@ -88,7 +88,9 @@ public final class LogInvariants {
 
     private HardState durableState = HardState.INITIAL;
 
-    /** The configuration as of the member's last step, which binds members to their directories. */
+    /**
+     * The configuration as of the member's last step. It binds each member to its data directory.
+     */
     private Configuration configuration = Configuration.EMPTY;
 
     /** Whether the consensus engine supports observers. If it does not, nothing is checked. */
@@ -117,8 +119,8 @@ public final class LogInvariants {
     }
 
     /**
-     * Records that the directory is lost. Other members may still rely on this member's
-     * acknowledgements.
+     * Records that the member's data directory is lost. Other members may still rely on this
+     * member's acknowledgements.
      */
     void forgets() {
       promised.become(durable);
@@ -168,7 +170,10 @@ public final class LogInvariants {
       commit = 0;
     }
 
-    /** Whether a rebuild has brought a state whose last entry differs from the durable one. */
+    /**
+     * Whether a rebuild has installed a snapshot whose last entry differs from the durable log
+     * entry at that index.
+     */
     private boolean conflictsWith(Recovered recovered) {
       long index = recovered.applied();
       return index > durable.base()
@@ -189,7 +194,7 @@ public final class LogInvariants {
               || found.vote() == durableState.vote(),
           "I14",
           () -> member + " has forgotten its vote in " + durableState + ", it found " + found);
-      // Entries after one that conflicts with a committed entry can never be committed.
+      // If an entry conflicts with a committed entry, the entries after it can never be committed.
       long upTo = conflictsWith(recovered) ? recovered.applied() : durable.last();
       for (Persist persist : pending) {
         if (persist.snapshot() != null) {
@@ -317,8 +322,8 @@ public final class LogInvariants {
           token <= askedToken,
           "O2",
           () -> member + " syncs a persist that was not issued: " + token);
-      // If the result of the sync is invisible until the sync completes, a power failure can lose
-      // the data until then.
+      // If the sync takes effect only when it completes, a power failure can lose the data until
+      // then.
       syncs.add(new Sync(token, member.life().isInvisible() ? queue.now() : Long.MIN_VALUE));
       settle();
     }
@@ -377,7 +382,7 @@ public final class LogInvariants {
           () -> member + " sends a message that its durable state does not support: " + message);
     }
 
-    /** Whether the entry survives a crash, as far as the consensus engine shows that. */
+    /** Whether the entry survives a crash, as far as the consensus engine reveals its log. */
     boolean keeps(long index, long term) {
       settle();
       return !seen || durable.holds(index, term);

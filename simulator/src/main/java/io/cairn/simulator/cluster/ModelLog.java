@@ -62,7 +62,7 @@ final class ModelLog {
     terms[size++] = term;
   }
 
-  /** Applies a persist of the core. */
+  /** Applies a {@code Persist} effect of the Raft core. */
   void take(Persist persist) {
     SnapshotPoint snapshot = persist.snapshot();
     if (snapshot != null) {

@@ -110,7 +110,7 @@ final class ObservedConsensus implements Consensus {
     return index;
   }
 
-  /** Returns the receiver of the index of a read that starts now. */
+  /** Returns the callback that receives the read index of a read that starts now. */
   private LongConsumer readStarts() {
     RaftDecisions.ReadStart start = cluster.raftDecisions().readStarts();
     long askedAt = cluster.kernelDecisions().now();

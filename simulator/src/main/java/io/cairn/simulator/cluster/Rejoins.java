@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Tracks the members that return under new ids, and checks R1 and R2. */
+/** Tracks the members that rejoin under new ids, and checks R1 and R2. */
 @OnLane("simulation")
 public final class Rejoins {
   /** New ids count from here, so that traces are easy to read. */
@@ -18,7 +18,7 @@ public final class Rejoins {
 
   private final SimulatedCluster cluster;
 
-  /** The member that has taken over the machine of a member, by the id of the latter. */
+  /** Maps the id of a former member to the member that has taken over its machine. */
   private final Map<Long, SimulatedMember> successors = new TreeMap<>();
 
   /** The damaged members whose other faults have ended. */
@@ -56,7 +56,8 @@ public final class Rejoins {
   }
 
   /**
-   * Whether a joining process has drawn {@code id}. No operator starts a member with such an id.
+   * Whether {@code id} was assigned to a rejoining process. The simulated operator never starts a
+   * member with such an id.
    */
   public boolean isDrawn(long id) {
     return id >= FIRST_ID && id < nextId;
@@ -85,7 +86,8 @@ public final class Rejoins {
         && member.rejoin().hasPublished()
         && (voters.contains(member.id()) || isDrawn(member.id()))
         && 2 * (damaged.size() + 1) < voters.size()
-        // A member that joins later could not detect an older copy.
+        // A member that joins later could not detect that a directory was replaced by an older
+        // copy.
         && damaged.stream().noneMatch(SimulatedMember::isRolledBack);
   }
 
@@ -97,7 +99,10 @@ public final class Rejoins {
         .toList();
   }
 
-  /** Starts an empty directory with the admitted id on the machine of {@code former}. */
+  /**
+   * Starts a member on the machine of {@code former}, with an empty directory and the newly
+   * admitted id.
+   */
   void succeed(SimulatedMember former, Joiner.Ids ids) {
     if (cluster.members().containsKey(ids.memberId())) {
       cluster.found(

@@ -27,7 +27,7 @@ public final class RightsHistory {
     this.invariants = invariants;
   }
 
-  /** All permissions that were in force from one applied index to another, both inclusive. */
+  /** All permissions that were in effect from one applied index to another, both inclusive. */
   public Collection<Rights> between(long from, long to) {
     while (replayed < to) {
       LogEntry entry = invariants.entry(++replayed);

@@ -150,9 +150,9 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Whether all other members can tell this member's directory from any other, and so could detect
-   * its loss. It is false for a sole founder, which would found a new cluster without asking any
-   * member.
+   * Whether all other members can identify this member's directory, and could therefore detect its
+   * loss. The result is false for a sole initial member, which would create a new cluster without
+   * contacting any other member.
    */
   public boolean knowsDirectoryOf(SimulatedMember member) {
     if (founders.equals(List.of(member.id()))) {
@@ -240,7 +240,7 @@ public final class SimulatedCluster {
     }
   }
 
-  /** The first log entries of a founder. */
+  /** The first log entries of an initial member. */
   List<ConfigurationChange> bootstrapOf(long id) {
     if (!founders.contains(id)) {
       return List.of();

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("simulation")
 final class SimulatedDirectory {
   /**
-   * The size that a segment must reach before later records prove that its first records were
-   * durable.
+   * The segment size from which later records prove that the segment's first records were durable.
    */
   private static final int COVERED_BYTES = 4_000;
 
@@ -37,7 +36,7 @@ final class SimulatedDirectory {
   private final Storage storage;
   private final SimulatedDisk disk;
 
-  /** The engines by directory. Those without a directory on the disk are ignored. */
+  /** The engines by directory. An engine is ignored if its directory does not exist on the disk. */
   private Engines engines;
 
   private @Nullable Copy copy;
@@ -50,8 +49,8 @@ final class SimulatedDirectory {
   private boolean rolledBack;
 
   /**
-   * Whether the member has recorded that other members refuse it, since its directory was replaced
-   * by an older copy.
+   * Whether the member has durably recorded that other members reject it. The flag refers to the
+   * time since its directory was replaced by an older copy.
    */
   private boolean remembersRefusal;
 
@@ -132,7 +131,7 @@ final class SimulatedDirectory {
   }
 
   /**
-   * Flips a bit in a part of the log that later records prove durable.
+   * Flips a bit in a part of the log that is known to be durable because later records follow it.
    *
    * @param logDirectory the directory of the log
    * @return whether there was such a part
@@ -193,7 +192,7 @@ final class SimulatedDirectory {
     return rolledBack && !remembersRefusal;
   }
 
-  /** Notes that the directory has a record that other members refuse it. */
+  /** Notes that the member has durably recorded that other members reject it. */
   void remembersRefusal() {
     remembersRefusal = true;
   }

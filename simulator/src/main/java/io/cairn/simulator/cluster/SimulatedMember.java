@@ -95,7 +95,10 @@ public final class SimulatedMember {
     return running != null && running.isAlive() && kernel != null;
   }
 
-  /** Whether a process runs that has lost its log and asks for a new id. It is not up. */
+  /**
+   * Whether the member's process has lost its log and is requesting a new id. Such a member does
+   * not count as up.
+   */
   public boolean isRejoining() {
     return rejoin.isRunning();
   }
@@ -163,7 +166,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Flips a bit in a part of the log that later records prove durable. No process may be running.
+   * Flips a bit in a part of the log that is known to be durable because later records follow it.
+   * No process may be running.
    *
    * @return whether there was such a part
    */
@@ -276,7 +280,7 @@ public final class SimulatedMember {
     return rebuild;
   }
 
-  /** Whether {@code process} is the member's latest process, and has not been cleared away. */
+  /** Whether {@code process} is the member's latest process, and has not been cleaned up. */
   boolean runs(MemberLife process) {
     return life == process;
   }
@@ -478,8 +482,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Crashes the members that could detect the older copy, to check that the member has recorded
-   * that it is refused.
+   * Crashes the members that could detect the older copy of the directory. This checks that the
+   * member has durably recorded its rejection.
    */
   private void loseWitnesses() {
     for (SimulatedMember witness : cluster.witnesses(this, directory.bootOfCopy())) {
@@ -503,7 +507,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Stops a process that has learned of its member's removal. */
+  /** Stops a process that has learned that its member was removed. */
   private void departed(MemberLife of) {
     removed = true;
     queue.after(

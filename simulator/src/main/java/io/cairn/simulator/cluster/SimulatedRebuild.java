@@ -49,7 +49,7 @@ final class SimulatedRebuild {
   private boolean hasFoundDamage;
   private boolean isScrubbing;
 
-  /** Whether the engine was ever damaged. The member scrubs from then on. */
+  /** Whether the engine was ever damaged. From then on, the member scans its engine for damage. */
   private boolean wasSpoiled;
 
   private boolean isSpoiled;
@@ -116,7 +116,7 @@ final class SimulatedRebuild {
     return isSpoiled;
   }
 
-  /** Whether the running member has found damage, or has yet to find it. */
+  /** Whether the running member has found damage in its engine, or will still find it. */
   boolean isDue() {
     return hasFoundDamage
         || (isSpoiled
@@ -179,7 +179,7 @@ final class SimulatedRebuild {
 
   /** Called when consensus has accepted the state of the engine. */
   void started(Kernel kernel, CompletionStage<Void> announced) {
-    // The log has refilled a deleted engine, or another engine has replaced the damaged one.
+    // A deleted engine has been refilled from the log, or a damaged engine has been replaced.
     isSpoiled &=
         damaged != null && Objects.requireNonNull(engines).current().equals(spoiledDirectory);
     EngineRebuild own = Objects.requireNonNull(rebuild);
@@ -230,7 +230,10 @@ final class SimulatedRebuild {
             });
   }
 
-  /** The engines of a fetch. The power often fails while the new engine is put in use. */
+  /**
+   * The engines used while a snapshot is fetched. The power often fails while the new engine is
+   * being activated.
+   */
   @ThreadSafe // A simulation has only one thread.
   private final class Interrupted implements EngineHome {
     private final EngineHome home;

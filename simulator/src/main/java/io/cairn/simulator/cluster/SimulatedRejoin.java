@@ -93,7 +93,10 @@ final class SimulatedRejoin {
             });
   }
 
-  /** An initial member with an empty directory has the options of its first start. */
+  /**
+   * Describes the joining process. An initial member with an empty directory uses the options of
+   * its first start.
+   */
   private Joiner.Candidate candidate() {
     List<String> contacts =
         cluster.rejoins().listCurrent().stream()

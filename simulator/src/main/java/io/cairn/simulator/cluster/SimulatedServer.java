@@ -39,12 +39,12 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int WAITING_MAX = 1000;
   private static final int CACHE_BYTES = 1 << 20;
 
-  /** Leaves space for a few records in addition to the table of the value cache. */
+  /** The minimum size of the value cache in bytes. It holds the cache's table and a few records. */
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /**
-   * The highest limit of the secondary cache. At a reduced scale, the limits up to this value allow
-   * from zero to many segments in each shard.
+   * The highest memory limit of the secondary cache. At a reduced scale, the limits up to this
+   * value allow anything from zero to many segments in each shard.
    */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 
@@ -57,7 +57,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
    * The start of one run of a member.
    *
    * @param identity the identity in its directory
-   * @param joined the members that its operator passed when it joined; none for a founder
+   * @param joined the member list that the operator supplied when it joined; empty for an initial
+   *     member
    * @param dice the random numbers of the member
    * @param number how often it has been started
    */
@@ -155,7 +156,10 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     };
   }
 
-  /** Asks the engine, or falls back to the deprecated method. */
+  /**
+   * Asks the consensus engine for its truncated index, or falls back to the deprecated {@code
+   * cutIndex} method.
+   */
   @SuppressWarnings("deprecation")
   private static long truncatedIndex(Consensus engine, List<KnownLog> log) {
     return Math.max(

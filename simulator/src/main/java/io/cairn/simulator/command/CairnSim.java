@@ -178,8 +178,8 @@ public final class CairnSim {
       }
     }
     batch.report(processNanos() - process).forEach(out::println);
-    // Require full coverage only with Cairn's own parts. Some situations cannot occur with other
-    // parts, and real engines do not report lost commits.
+    // Require full coverage only with Cairn's own consensus and model storage. Some situations
+    // cannot occur with other implementations, and real engines do not report lost commits.
     boolean enough = !parts.areOfCairn() || batch.runs() < 500 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;
@@ -261,7 +261,7 @@ public final class CairnSim {
 
   private int hunt(long from, long to) {
     for (long seed = from; seed <= to; seed++) {
-      // Bare cores take a small part of a seed's run time, so they are tried first.
+      // Bare Raft cores take only a small part of a seed's run time, so they are tried first.
       if (seed - from < CORE_SEEDS) {
         try {
           RandomCluster.playSome(seed);

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The parts of members, chosen by the options of the conformance kits.
+ * The consensus and storage implementations that the command line selects. The options are those of
+ * the conformance kits.
  *
  * @param words the rest of the command
  * @param others the chosen parts, if any
@@ -88,7 +89,7 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
     return backends.toArray(StorageBackend[]::new);
   }
 
-  /** Whether members consist of Cairn's own parts. Some situations occur only with those. */
+  /** Whether members use Cairn's own parts. Some situations occur only with these parts. */
   boolean areOfCairn() {
     return others.isEmpty();
   }

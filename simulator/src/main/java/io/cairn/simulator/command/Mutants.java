@@ -31,7 +31,7 @@ final class Mutants {
 
   /**
    * Normal runs try only bugs that were last found within this many seeds. Any code change alters
-   * what each seed does, so a bug that few seeds reveal could be missed.
+   * what each seed does, so a normal run could miss a bug that only rare seeds reveal.
    */
   private static final int QUICK_SEEDS = 3;
 
@@ -109,7 +109,7 @@ final class Mutants {
         cheap.add(mutant);
       }
     }
-    // The choice depends on the commit, so it is the same for all runs of that commit.
+    // The choice of bugs depends on the commit, so it is the same for all runs of that commit.
     int first = Math.floorMod(commit().hashCode(), Math.max(1, cheap.size()));
     for (int i = 0; i < Math.min(2, cheap.size()); i++) {
       chosen.add(cheap.get((first + i) % cheap.size()));
@@ -280,7 +280,7 @@ final class Mutants {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
-                // The optimizing compiler costs a short run more than it saves.
+                // In a short run, the optimizing JIT compiler takes more time than it saves.
                 "-XX:TieredStopAtLevel=" + (isShort ? 1 : 4),
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",

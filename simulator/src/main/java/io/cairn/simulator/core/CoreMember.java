@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A core with the simplest possible disk and state machine. Persists and applies complete at once
- * unless they are held.
+ * A Raft core with the simplest possible disk and state machine. Log writes and applications of
+ * entries complete at once unless the test holds them back.
  */
 final class CoreMember {
   final long id;
@@ -92,7 +92,7 @@ final class CoreMember {
     return copy;
   }
 
-  /** Everything that determines which steps the member can take and which data it can lose. */
+  /** All state that determines which steps the member can take and which data it can lose. */
   List<Object> situation() {
     return List.of(
         core == null ? 0L : core.fingerprint(),
@@ -152,7 +152,10 @@ final class CoreMember {
     step(List.of());
   }
 
-  /** Returns the entries as a log does at a start: the content of later commands stays on disk. */
+  /**
+   * Returns the entries as the log returns them at startup: the content of later commands stays on
+   * disk.
+   */
   private List<Entry> loaded(Collection<Entry> stored) {
     List<Entry> loaded = new ArrayList<>();
     long bytes = 0;
@@ -164,7 +167,7 @@ final class CoreMember {
     return loaded;
   }
 
-  /** Loses everything in memory, and the newest {@code lost} persists that are not synced. */
+  /** Loses everything in memory, and the newest {@code lost} unsynced log writes. */
   void crash(int lost) {
     int kept = pending.size() - Math.min(lost, pending.size());
     for (int i = 0; i < kept; i++) {
@@ -185,7 +188,7 @@ final class CoreMember {
     diskLog.tailMap(lastIndex, false).clear();
   }
 
-  /** Makes the state of the state machine survive a crash, unless the log is behind it. */
+  /** Makes the state machine's state durable, unless that state is ahead of the log. */
   void barrier() {
     if (core == null || state.index() <= core.loggedIndex()) {
       engine = state;
@@ -231,7 +234,7 @@ final class CoreMember {
     }
   }
 
-  /** Completes the oldest persists. */
+  /** Completes the oldest pending {@code Persist} effects. */
   void persist(int countMax) {
     for (int i = 0; i < countMax && core != null && !pending.isEmpty(); i++) {
       Persist persist = pending.removeFirst();
@@ -290,7 +293,7 @@ final class CoreMember {
       cluster.invariants().sent(this, message);
       cluster.send(message);
     }
-    // Messages without a token may overtake the rest.
+    // Messages that do not wait for a sync may overtake the other messages.
     waiting.removeIf(outgoing -> {
       if (outgoing.after() <= durableToken) {
         cluster.invariants().sent(this, outgoing.message());
@@ -333,7 +336,10 @@ final class CoreMember {
     diskState = persist.hardState();
   }
 
-  /** An entry as read from disk: origins exist in memory only. */
+  /**
+   * Returns an entry as it would be read from disk, without its origin, which exists only in
+   * memory.
+   */
   private static Entry asStored(Entry entry) {
     return new Entry(
         entry.index(),

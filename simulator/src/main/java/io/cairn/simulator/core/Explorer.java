@@ -27,8 +27,8 @@ import java.util.TreeMap;
  * or never; disks sync late; members time out, crash, propose and read at any moment. Within the
  * bounds the search is exhaustive.
  *
- * <p>Depth first. A state that was visited before, including the observations so far, is not
- * explored again.
+ * <p>The search is depth-first. A state that was visited before, including the observations so far,
+ * is not explored again.
  */
 @OnLane("owner")
 public final class Explorer {
@@ -47,8 +47,8 @@ public final class Explorer {
   /**
    * The bounds of the search.
    *
-   * @param voters the initial voters; the changes remove the first or the last of them
-   * @param learners the initial learners; the changes promote the first of them
+   * @param voters the initial voters; membership changes remove the first or the last of them
+   * @param learners the initial learners; membership changes promote the first of them
    * @param preVote whether members use pre-votes
    * @param allowed the number of each kind of bounded event; 0 by default
    */
@@ -68,7 +68,7 @@ public final class Explorer {
           new Bounds(2, 0, true, Map.of(TIMEOUT, 2, PROPOSAL, 1, CRASH, 1)),
           new Bounds(2, 0, true, Map.of(TIMEOUT, 2, PROPOSAL, 1, LOSS, 1, REPEAT, 1)));
 
-  /** Bounds that take minutes, some of which are not explored completely. */
+  /** Bounds whose exploration takes minutes. Some of them are not explored completely. */
   public static final List<Bounds> LARGE =
       List.of(
           new Bounds(2, 1, true, Map.of(TIMEOUT, 1, CHANGE, 1)),

@@ -45,7 +45,7 @@ public final class RandomCluster {
     for (long id = 1; id <= size; id++) {
       founders = founders.with(new Configuration.Member(id, false, 0));
     }
-    // Clusters of four get little memory, so they must read most entries back from disk.
+    // Clusters of four members get little memory, so they must read most entries back from disk.
     int memory = size == 4 ? 100 : 1 << 20;
     Settings settings =
         new Settings(
@@ -171,7 +171,9 @@ public final class RandomCluster {
     }
   }
 
-  /** Delivers a message that was sent long ago. Its sender may lead another term by now. */
+  /**
+   * Delivers a message that was sent long ago. Its sender may be the leader of another term by now.
+   */
   private void deliverLate() {
     if (!late.isEmpty()) {
       cluster.hand(late.remove(dice.below(late.size())));

@@ -29,7 +29,7 @@ final class SmallWorld {
    * A possible event.
    *
    * @param subject the member or the message concerned
-   * @param happens executes it in an equal state
+   * @param happens executes the event on this state or a copy of it
    */
   record Move(String what, Object subject, Consumer<SmallWorld> happens) {
     @Override
@@ -241,7 +241,10 @@ final class SmallWorld {
     return left.getOrDefault(what, 0) > 0;
   }
 
-  /** Uses up one bounded event, and returns how many were left before. */
+  /**
+   * Uses up one event of a bounded kind, and returns how many such events were left before the
+   * call.
+   */
   private int spend(Scarce what) {
     int before = left.getOrDefault(what, 0);
     left.put(what, before - 1);

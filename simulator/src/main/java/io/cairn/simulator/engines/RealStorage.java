@@ -47,7 +47,7 @@ final class RealStorage implements Storage {
     private final EventQueue queue;
     private final List<Table> tables;
 
-    /** The content of directories when the last process ended. */
+    /** The content of the directories when the last process exited. */
     private final Map<String, DirectoryImage> images;
 
     /** The directories that the running process uses. */

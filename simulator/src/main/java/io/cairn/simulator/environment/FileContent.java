@@ -69,7 +69,10 @@ final class FileContent {
     durableSize = (int) write.sizeAfter();
   }
 
-  /** A sync makes everything durable except for what an earlier failed sync has lost. */
+  /**
+   * Records a sync, which makes all writes durable except those that an earlier failed sync has
+   * lost.
+   */
   void syncedAt(long nanos) {
     pending.removeIf(next -> next.lost);
     for (Pending next : pending) {
@@ -77,7 +80,7 @@ final class FileContent {
     }
   }
 
-  /** Marks the writes that syncs have made durable by now as permanently durable. */
+  /** Marks as permanently durable the writes whose sync has completed by now. */
   void settle(long nowNanos) {
     int durableWrites = 0;
     for (Pending next : pending) {

@@ -112,9 +112,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
 
   /**
    * Whether the effects of the running task are invisible until its duration is over. This is true
-   * for the lanes of overlapping syncs, and for the log lane in runs in which the consensus lane
-   * waits for it. On any other lane, the result may be visible at once, as if the task had taken no
-   * time.
+   * for the lanes that run overlapping syncs. It is also true for the log lane if the consensus
+   * lane waits for the log lane in this run. On any other lane, the result may be visible at once,
+   * as if the task had taken no time.
    */
   public boolean isInvisible() {
     SimulatedLane lane = running;

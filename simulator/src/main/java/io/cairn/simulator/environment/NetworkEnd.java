@@ -168,8 +168,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * Connects back to an unknown member that connected and then disconnected, to learn whether it
-   * refuses this member, and why.
+   * Connects back to an unknown member that connected and then disconnected. The purpose is to
+   * learn whether that member rejects this one, and why.
    */
   private void callBack(NetworkEnd caller) {
     if (peers.containsKey(caller.member) || refuses(caller) != null) {
@@ -190,8 +190,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * Called when another run has connected. This endpoint responds whether or not it knows the
-   * member.
+   * Called when another process has connected. This endpoint responds whether or not it knows the
+   * connecting member.
    */
   private void hear(NetworkEnd from) {
     Peer peer = peers.computeIfAbsent(from.member, _ -> new Peer());
@@ -430,7 +430,10 @@ final class NetworkEnd implements PeerNetwork {
                 : other.joinResponder.respond(certifiedUrl::equals, request));
   }
 
-  /** Has the process at {@code url} serve a request that needs no connection between members. */
+  /**
+   * Sends a request to the process at {@code url}. The request needs no established peer
+   * connection.
+   */
   private CompletionStage<Bytes> call(
       String url, long timeoutNanos, Function<NetworkEnd, CompletionStage<Bytes>> serve) {
     CompletableFuture<Bytes> result = new CompletableFuture<>();

@@ -431,8 +431,8 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // This failure does not lose data that a sync of a dead process is still writing, because
-          // that data is no longer dirty.
+          // This failure does not lose data that is still being written by a sync that a dead
+          // process started, because that data is no longer dirty.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

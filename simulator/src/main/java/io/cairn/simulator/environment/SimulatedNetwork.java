@@ -82,7 +82,10 @@ public final class SimulatedNetwork {
     return counters;
   }
 
-  /** The URL of the machine with this number. An initial member runs on the machine with its ID. */
+  /**
+   * The URL of the machine with this number. An initial member runs on the machine whose number
+   * equals its ID.
+   */
   public static String urlOf(long number) {
     return "http://m" + number + ":2380";
   }
@@ -98,8 +101,8 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * The endpoint of a process without an id, which no other process can reach. It uses the wires of
-   * {@code formerId}, and has a certificate for {@code url}.
+   * Returns the endpoint of a process that has no id yet. No other process can reach this endpoint.
+   * It uses the network links of {@code formerId}, and has a certificate for {@code url}.
    */
   public PeerNetwork callerOn(long formerId, String url, MemberLife life) {
     NetworkEnd end = new NetworkEnd(this, formerId, 0, 0, life);
@@ -134,7 +137,7 @@ public final class SimulatedNetwork {
     return set == null ? usual : set;
   }
 
-  /** Breaks the connections of two members, which can reconnect. */
+  /** Breaks the connections between two members. The members can reconnect. */
   public void breakConnections(long a, long b) {
     breakNow(a, b);
     breakNow(b, a);

@@ -43,7 +43,7 @@ public sealed interface Call {
     };
   }
 
-  /** Whether the call may be answered from stale state. */
+  /** Whether the call may be served from stale state. */
   default boolean isSerializable() {
     return switch (this) {
       case Range(RangeRequest range) -> range.serializable();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.history;
 
-/** The names of the users that clients act as while access control is on. */
+/** The names of the users that clients act as while authentication is enabled. */
 public final class Users {
   /** The user with all permissions. */
   public static final String ROOT = "root";

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates users and roles and turns access control on. From then on it grants and revokes roles and
- * permissions, changes passwords, and now and then turns access control off for a while.
+ * Creates users and roles and enables authentication. From then on it grants and revokes roles and
+ * permissions, changes passwords, and occasionally disables authentication for a while.
  *
  * <p>It does not wait for responses: a request may be lost, and a duplicate is refused.
  */

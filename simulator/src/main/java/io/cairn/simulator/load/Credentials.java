@@ -89,7 +89,7 @@ public final class Credentials {
     return user != null && !hasCertificate && token == null;
   }
 
-  /** Asks a member for a token. There is none while access control is off. */
+  /** Asks a member for a token. No token is issued while authentication is disabled. */
   void logIn(SimulatedCluster cluster, SimulatedMember member) {
     String name = Objects.requireNonNull(user);
     AuthRequest request = new AuthRequest.Authenticate(name, passwordOf(name));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoadClient {
   private static final long MILLI = 1_000_000;
 
-  /** Longer than the request timeout of any member. */
+  /** The client's timeout, which is longer than the request timeout of any member. */
   private static final long PATIENCE_NANOS = 12_000 * MILLI;
 
   private final SimulatedCluster cluster;

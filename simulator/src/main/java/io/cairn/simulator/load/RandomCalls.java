@@ -22,8 +22,8 @@ import java.util.List;
 @OnLane("simulation")
 public final class RandomCalls {
   /**
-   * Wide ranges use separate keys, so that they do not join all other keys into one component of
-   * the search.
+   * The number of keys for wide ranges. These keys are separate, so that wide ranges do not join
+   * all other keys into one component of the search.
    */
   private static final int WIDE_KEYS = 200;
 
@@ -44,7 +44,7 @@ public final class RandomCalls {
   /** A value of this length spans several disk sectors, so that writes can be torn. */
   private static final int LONG_VALUE = 1500;
 
-  /** In runs with long values, one in this many values has the maximum length. */
+  /** In runs with large values, one in this many values has the maximum length. */
   private static final int VALUES_PER_LONGEST = 300;
 
   private static final List<Compare.Target> TARGETS =
@@ -69,9 +69,9 @@ public final class RandomCalls {
   private long tokens;
 
   /**
-   * Calls of one client.
+   * Creates the generator for one client.
    *
-   * @param longestValueBytes the length of a few of the values; 0 for short ones only
+   * @param longestValueBytes the length of a few of the values; 0 if all values are small
    */
   public RandomCalls(Rng rng, Mix mix, int client, int longestValueBytes) {
     this.rng = rng;
@@ -250,7 +250,7 @@ public final class RandomCalls {
       case 0, 1 -> new Call.Grant(leaseId(), 1L + rng.below(mix.leaseSeconds()));
       case 2 -> new Call.Revoke(busyLeaseId());
       case 3, 4 -> {
-        // Wide keys are rarely overwritten, so they stay attached to their lease.
+        // The keys of wide ranges are rarely overwritten, so they stay attached to their lease.
         long quiet = 1L + BUSY_LEASES + rng.below(LEASES - BUSY_LEASES);
         yield new Call.Put(new PutRequest(wideKey(), value(), quiet, false, false, false));
       }

@@ -38,7 +38,7 @@ public final class Recorder {
   private final Map<String, Long> outcomes = new TreeMap<>();
   private long newestRevision = 1;
 
-  /** A cheap, nearly unique key of an event. Hashing long values would be slow. */
+  /** A cheap, nearly unique key of an event. Hashing large values would be slow. */
   private record EventId(long revision, Bytes key, boolean hasPrevious) {}
 
   /** Records a call and returns its number. Its outcome is unknown until {@link #returned}. */

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Simulates scarce memory: the reservation for a response succeeds only after the call has waited.
+ * Simulates scarce memory: the memory reservation for a response succeeds only after the call has
+ * waited.
  */
 @OnLane("simulation")
 final class ScarceMemory implements AnswerRoom {

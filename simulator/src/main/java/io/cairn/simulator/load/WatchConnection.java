@@ -36,7 +36,7 @@ final class WatchConnection {
   /** The size limit of a response that has more than one revision. */
   private static final int BATCH_BYTES = 1 << 20;
 
-  /** The maximum number of long values in one revision, including previous values. */
+  /** The maximum number of large values in one revision, including previous values. */
   private static final long LONG_VALUES_MAX = 16;
 
   private final SimulatedCluster cluster;
@@ -57,7 +57,10 @@ final class WatchConnection {
   private long waitingBytes;
   private boolean over;
 
-  /** Whether the events of the last message have been dropped, so that nothing may follow yet. */
+  /**
+   * Whether the events of the last message have been dropped. No further message may be sent until
+   * they have been read again.
+   */
   private boolean dropped;
 
   private boolean readingAgain;
@@ -234,7 +237,8 @@ final class WatchConnection {
   }
 
   /**
-   * Checks that the member holds few events for clients that do not read, however many there are.
+   * Checks that the memory which the member holds for clients that do not read stays bounded,
+   * regardless of the number of such clients.
    */
   private void checkMemory() {
     Knobs knobs = cluster.knobs();
@@ -254,8 +258,8 @@ final class WatchConnection {
   }
 
   /**
-   * Continues with events that were read again. They must have the same length as before, because
-   * the client may already have the beginning of the message.
+   * Continues with events that were read from the store again. They must have the same length as
+   * before, because the client may already have received the beginning of the message.
    */
   private void takeAgain(WatchMessage.Events events, @Nullable List<Bytes> runs) {
     if (over) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /**
  * Checks P3 of docs/simulator.md on one watch stream, when the member produces each message. The
- * permissions in force are then those as of the last entry that the member has applied.
+ * check uses the permissions as of the last entry that the member has applied at that moment.
  */
 @OnLane("simulation")
 final class WatchPermissions {
@@ -64,8 +64,8 @@ final class WatchPermissions {
   }
 
   private void checkRefusal(Watcher watcher, Reason reason) {
-    // A user's token can be refused for many reasons, so such refusals are not checked. Root uses a
-    // certificate.
+    // A user's token can be refused for many reasons, so such refusals are not checked. Root
+    // authenticates with a certificate instead of a token.
     boolean needsCause = reason instanceof Reason.PermissionDenied || user.equals(Users.ROOT);
     if (needsCause && isPermittedSince(watcher.sinceIndex(), watcher)) {
       violated("wrongly responds with " + reason + " to", watcher);

@@ -14,7 +14,10 @@ import io.cairn.spi.store.WatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A range that a client watches, over any number of streams, and its position. */
+/**
+ * A range that a client watches over any number of streams, and the revision that the client has
+ * reached.
+ */
 @OnLane("simulation")
 final class WatchedRange {
   private final KeyRange range;
@@ -49,7 +52,7 @@ final class WatchedRange {
     return next > revision || (next > 0 && !events.any(range, flags, next, revision));
   }
 
-  /** Whether the last request began after {@code revision}. */
+  /** Whether the start revision of the last request is above {@code revision}. */
   boolean beginsAfter(long revision) {
     return startRevision > revision;
   }

@@ -95,8 +95,9 @@ public final class WatchingClient {
   private List<Said> conversation = new ArrayList<>();
 
   /**
-   * The position of each watcher's last progress notification in the conversation, if only
-   * notifications have followed it. The next notification replaces it, to save memory.
+   * For each watcher, the position of its last progress notification in the conversation, provided
+   * that only notifications have followed. To save memory, the next notification overwrites that
+   * position.
    */
   private final Map<Long, Integer> notices = new TreeMap<>();
 
@@ -430,7 +431,7 @@ public final class WatchingClient {
   }
 
   /**
-   * Requests a refused watcher again after a delay, on a new stream if the token was refused. After
+   * Retries a refused watcher after a delay. It uses a new stream if the token was refused. After
    * the fault phase the permissions no longer change, so the client switches to root to catch up.
    */
   private void retry(WatchedRange range, Reason reason, WatchConnection from) {

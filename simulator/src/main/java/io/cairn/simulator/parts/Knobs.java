@@ -25,8 +25,8 @@ import io.cairn.spi.environment.Rng;
  *     it
  * @param recentBytes the size of the recent log, and the limit on history that was fetched for
  *     watchers
- * @param longestValueBytes the length of a few of the values that clients write; 0 for short ones
- *     only
+ * @param longestValueBytes the length of a few of the values that clients write; 0 if all values
+ *     are small
  */
 public record Knobs(
     int heartbeatMillis,
@@ -112,7 +112,7 @@ public record Knobs(
         longestValueBytes);
   }
 
-  /** Returns these knobs with a few long values, and with log segments that can hold them. */
+  /** Returns these knobs with a few large values, and with log segments that can hold them. */
   public Knobs withLongValues(int bytes, int segment) {
     return new Knobs(
         heartbeatMillis,

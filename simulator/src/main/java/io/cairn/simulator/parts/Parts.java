@@ -11,7 +11,8 @@ import java.util.List;
  * The parts of simulated members.
  *
  * @param consensus the consensus engine
- * @param storages the storage engines, at least one; if several, members take turns
+ * @param storages the storage engines, at least one; if there are several, they are assigned to
+ *     members in turn
  */
 public record Parts(ConsensusPart consensus, List<Storage> storages) {
   /** Copies the list. */

@@ -17,7 +17,10 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Cairn's Raft with random sizes and the optional interfaces. */
+/**
+ * Cairn's Raft with randomly chosen size limits. It implements the optional interfaces {@code
+ * KnownLog} and {@code CoreInside}.
+ */
 @ThreadSafe
 final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
   /** The number of log segments that are kept for followers. */
@@ -25,7 +28,7 @@ final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
 
   private static final long SEGMENTS_WHILE_SENDING = 8;
 
-  /** The unapplied log that a member keeps in memory, as a number of append messages. */
+  /** The amount of unapplied log that a member keeps in memory, measured in append messages. */
   private static final long APPENDS_IN_MEMORY = 2;
 
   private final RaftConsensus raft;

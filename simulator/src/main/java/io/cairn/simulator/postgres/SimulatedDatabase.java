@@ -95,7 +95,7 @@ final class SimulatedDatabase {
     private final long member;
     private final Lane lane;
 
-    /** The server of the connection, which changes only after a failure. */
+    /** The server that this connection uses. It changes only after a failure. */
     private JournalTables server = primary();
 
     Client(long member, Lane lane) {
@@ -185,7 +185,7 @@ final class SimulatedDatabase {
       boolean isPrimary = target.equals(primary);
       boolean isCancelled = fate == Fate.WAIT_CANCELLED || fate == Fate.FAIL_OVER;
       if (isPrimary && writes) {
-        // A confirmed commit shows that the standby has all earlier ones too.
+        // A confirmed commit shows that the standby also has all earlier commits.
         standby = !isCancelled ? null : standby != null ? standby : target.copy();
       }
       T response;

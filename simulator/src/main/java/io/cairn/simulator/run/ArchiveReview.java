@@ -24,7 +24,10 @@ final class ArchiveReview {
   /** The timeout for catching up. It exceeds the time until a leader lists the archive again. */
   private static final int CATCH_UP_SECONDS = 400;
 
-  /** The number of random revisions. The ends of all ranges are restored too. */
+  /**
+   * The number of random revisions to restore. The first and last revisions of each archived range
+   * are restored too.
+   */
   private static final int SAMPLES = 120;
 
   private ArchiveReview() {}

@@ -33,7 +33,7 @@ public sealed interface Fault {
   record Machine(long member, int clockPerMille, long wallOffsetMillis, int slowness)
       implements Fault {}
 
-  /** A machine is suspended, as a virtual one may be: its clock stands still, too. */
+  /** A machine is suspended, as a virtual machine can be. Its clock stops too. */
   record Sleep(long member, long millis) implements Fault {}
 
   /** No messages from one member reach another member. */
@@ -68,7 +68,7 @@ public sealed interface Fault {
   /**
    * A bit of the log flips on a member that is down.
    *
-   * @param perMille the position, relative to the part that later records cover
+   * @param perMille the position, in thousandths of the part of the log that is known to be durable
    */
   record Rot(long member, int perMille) implements Fault {}
 
@@ -83,13 +83,16 @@ public sealed interface Fault {
   /** The directory of a member that is down is emptied. */
   record Wipe(long member) implements Fault {}
 
-  /** The directory of a member that is down is copied. */
+  /** The directory of a member is copied, whether or not the member is running. */
   record Copy(long member) implements Fault {}
 
   /** The directory of a member that is down is replaced by its earlier copy. */
   record RollBack(long member) implements Fault {}
 
-  /** All members run with {@code --auto-rejoin} from their first start, whatever the moment. */
+  /**
+   * All members run with {@code --auto-rejoin} from their first start. The scheduled time of this
+   * fault is ignored.
+   */
   record AutoRejoin() implements Fault {}
 
   /** Sets the free space of a disk; negative for unlimited. */

@@ -189,8 +189,8 @@ final class Nemesis {
       }
       case Fault.RollBack(long number) -> {
         SimulatedMember member = find(number);
-        // Skip this fault in plans that add members, because members added later cannot detect the
-        // older copy.
+        // Skip this fault in plans that add members, because members added later cannot detect that
+        // the directory is an older copy.
         boolean again = member != null && member.isRolledBack() && !member.isUp();
         if (member != null && !grows && (again || mayBeDamaged(member)) && member.rollBack()) {
           coverageCounters.count("directories rolled back" + (again ? " again" : ""));
@@ -236,7 +236,10 @@ final class Nemesis {
             .noneMatch(member -> member.isDamaged() || member.isSpoiled());
   }
 
-  /** Members that rejoin make the cluster whole again, so further members may be damaged. */
+  /**
+   * Whether a member may lose its log. If automatic rejoining is enabled, damaged members recover,
+   * so further members may be damaged afterwards.
+   */
   private boolean mayLoseLog(SimulatedMember member) {
     return cluster.rejoins().isEnabled()
         ? cluster.rejoins().mayLoseLog(member)

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 @OnLane("simulation")
 final class Repairs {
-  /** How often a removed member may be restarted because the others need its vote. */
+  /** How many times a removed member may be restarted because the others need its vote. */
   private static final int BROUGHT_BACK_MAX = 3;
 
   private final SimulatedCluster cluster;
@@ -51,9 +51,9 @@ final class Repairs {
   }
 
   /**
-   * Keeps a member faulty: stopped, or disconnected in one or both directions. It is never
-   * reachable from only part of the majority, because it could then keep a leader in office that
-   * the other members never hear from.
+   * Keeps a member faulty: stopped, or disconnected in one or both directions. The member is never
+   * reachable from only part of the repaired majority. Otherwise it could help a leader to keep its
+   * quorum although the other members never hear from that leader.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);

@@ -34,7 +34,10 @@ final class Review {
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
 
-  /** Only reads and keep-alives fail with this reason, and clients retry them. */
+  /**
+   * The reason for a failure after a leader change. Only reads and keep-alives fail with this
+   * reason, and clients retry them.
+   */
   private static final String LEADER_CHANGED = new Reason.LeaderChanged().toString();
 
   private final CoverageCounters reached;

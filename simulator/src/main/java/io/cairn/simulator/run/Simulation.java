@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one plan in five phases. (a) Faults are injected, and every invariant is checked. (b) A
  * majority is repaired and connected, while all other members stay broken. (c) The majority must
- * serve again within a time limit. (d) All members are repaired, and must agree. (e) The histories
- * are checked.
+ * serve requests again within a time limit. (d) All members are repaired, and must agree. (e) The
+ * histories are checked.
  */
 @OnLane("simulation")
 public final class Simulation {
@@ -51,8 +51,8 @@ public final class Simulation {
   private static final int FIRST_WATCHER = 100;
 
   /**
-   * Above this number of watching clients, each watches single keys, so that few clients receive
-   * all events.
+   * With more watching clients than this, each client watches single keys, so that few clients
+   * receive all events.
    */
   private static final int MANY_WATCHERS = 20;
 
@@ -128,8 +128,8 @@ public final class Simulation {
         cluster.reached().count("halts caused by injected damage");
       }
     } catch (InvariantFailure failure) {
-      // A removal that was in progress may leave so few members that half of them are damaged, in
-      // which case no progress is possible.
+      // A removal that was in progress may leave so few members that half of them are damaged. No
+      // progress is possible then.
       if (failure.isAboutProgress() && !repairs.canProceed()) {
         cluster.reached().count("halts caused by injected damage");
       } else {
@@ -248,7 +248,7 @@ public final class Simulation {
     return new WatchingClient.Habits(pace, plan.watchers() > MANY_WATCHERS, plan.millis());
   }
 
-  // Phases (b) and (c): repair a majority, which must serve again.
+  // Phases (b) and (c): repair a majority, which must serve requests again.
   private void heal() {
     cluster.network().usual(SimulatedNetwork.Wire.GOOD);
     repairs.repairMajority();

@@ -23,7 +23,10 @@ public final class Swarm {
   private static final long SHORT_MILLIS = 12_000;
   private static final long LONG_MILLIS = 300_000;
 
-  /** Long enough for leases to be checkpointed, and for some checkpointed leases to expire. */
+  /**
+   * The duration of a lease run. It is long enough for leases to be checkpointed, and for some
+   * checkpointed leases to expire.
+   */
   private static final long LEASES_MILLIS = 1_000_000;
 
   // The factor by which calls and faults are rarer in a long run, which tests slow processes such
@@ -71,7 +74,7 @@ public final class Swarm {
         plan.millis() == SHORT_MILLIS
             && plan.members() >= 3
             && !Plan.leaveMembersHealthy(plan.faults());
-    // Only a cluster of five survives two losses at the same time.
+    // Only a cluster of five survives the loss of two logs at the same time.
     return isSuited && dice.below(plan.members() == 5 ? 2 : 4) == 0
         ? withLostLogs(plan, dice)
         : plan;
@@ -135,7 +138,8 @@ public final class Swarm {
    * creates state that takes minutes to arise in production, such as lease checkpoints.
    */
   private static Plan withSnapshots(Plan plan, Rng dice) {
-    // Add only one more class of faults, because clients can hardly write under many at once.
+    // Add only one more class of faults, because few writes succeed when many classes are active at
+    // once.
     List<Fault.Timed> faults = new ArrayList<>();
     Fault.Kind[] all = Fault.Kind.values();
     Fault.Kind kind = all[dice.below(all.length)];
@@ -163,8 +167,8 @@ public final class Swarm {
   }
 
   /**
-   * Returns a long run with few calls, half of them on leases that outlive several leaders. Each
-   * leader is paused repeatedly, so that other members can replace it.
+   * Returns a long run with few calls. Half of the calls concern leases that outlive several
+   * leaders. Each leader is paused repeatedly, so that other members can replace it.
    */
   public static Plan leases(long seed) {
     Plan drawn = shortPlan(seed, 3);
@@ -216,7 +220,8 @@ public final class Swarm {
     Swarm swarm = new Swarm(rng.split("nemesis"), members, millis);
     swarm.draw();
     Knobs knobs = Knobs.draw(rng.split("knobs"));
-    // A snapshot may leave a call without a response, which L7 forbids among healthy members.
+    // Installing a snapshot may leave a call without a response, which L7 forbids if all members
+    // are healthy.
     boolean shortLog =
         !Plan.leaveMembersHealthy(swarm.faults) && rng.split("short log").below(2) == 0;
     return new Plan(
@@ -379,9 +384,9 @@ public final class Swarm {
   }
 
   /**
-   * Schedules a copy of a directory, restarts that outdate the copy, and restarts from the copy. In
-   * half of the plans another member is down meanwhile, so that few members have seen the later
-   * state.
+   * Schedules three steps: a directory is copied, restarts make the copy outdated, and the member
+   * restarts from the copy. In half of the plans another member is down meanwhile, so that few
+   * members have seen the later state.
    */
   private void drawRollBack(long at) {
     long member = anyone();
@@ -426,7 +431,7 @@ public final class Swarm {
         cutOff(at, side, rng.below(3));
       }
       case 2 -> {
-        // A bridge: one member sees both sides, which do not see each other.
+        // A bridge: one member can reach both sides, but the sides cannot reach each other.
         long bridge = anyone();
         for (long a = 1; a <= members; a++) {
           for (long b = 1; b <= members; b++) {
@@ -437,7 +442,7 @@ public final class Swarm {
         }
       }
       case 3 -> {
-        // A ring: each member sees its neighbours only.
+        // A ring: each member can reach only its neighbours.
         for (long a = 1; a <= members; a++) {
           for (long b = 1; b <= members; b++) {
             if (Math.floorMod(a - b, members) > 1 && Math.floorMod(b - a, members) > 1) {

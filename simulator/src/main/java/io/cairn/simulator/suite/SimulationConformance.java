@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests whether a whole cluster with given parts keeps its promises under faults.
+ * Tests whether a whole cluster with given consensus and storage implementations keeps its
+ * guarantees under faults.
  *
  * <p>A subclass names the {@link #parts}. The suite runs some fixed seeds, and fresh seeds from
  * {@link Seeds}. The name of a failed test contains the option {@code -Dcairn.seed=n}, which

@@ -28,9 +28,9 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 /**
  * Starts stores when a test first asks for them, and closes them after the test or class.
  *
- * <p>This extension uses only what JUnit 5 and JUnit 6 have in common, and nothing that either has
- * marked as deprecated. JUnit creates one instance per test class, whose tests may run in parallel,
- * so all state is kept in JUnit's contexts.
+ * <p>This extension uses only what JUnit 5 and JUnit 6 have in common, and nothing that is
+ * deprecated in either version. JUnit creates one instance per test class, whose tests may run in
+ * parallel, so all state is kept in JUnit's contexts.
  */
 final class CairnStoreExtension
     implements AfterAllCallback,

@@ -79,7 +79,7 @@ final class LocalNetwork {
       other.report(watcher -> watcher.refused(one.self, ofOne));
     }
     if (ofOne == null && ofOther == null) {
-      // Both are notified before the first message can arrive.
+      // Notify both members of the connection before the first message can arrive.
       one.report(watcher -> watcher.connected(other.self, other.incarnation, other.boot));
       other.report(watcher -> watcher.connected(one.self, one.incarnation, one.boot));
       one.links.put(other.self, new Link(other));
@@ -115,7 +115,7 @@ final class LocalNetwork {
     private final Map<Long, Link> links = new ConcurrentHashMap<>();
     private final Set<Long> forgotten = ConcurrentHashMap.newKeySet();
 
-    // Registered before open(), which publishes them.
+    // The receivers are registered before open(), which makes them visible to other threads.
     private final Map<Channel, Receiver> receivers = new EnumMap<>(Channel.class);
     private @Nullable Responder responder;
     private @Nullable Watcher watcher;
@@ -272,7 +272,7 @@ final class LocalNetwork {
 
     @Override
     public void describe(Supplier<Bytes> description) {
-      // Only joining members request the description, and no member joins a test store.
+      // Only joining members request the cluster description, and no member joins a test store.
     }
 
     @Override

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The lanes of a running member. An idle lane has no thread, a busy one a virtual thread, so
- * hundreds of stores fit into one JVM.
+ * The lanes of a running member. An idle lane has no thread and a busy lane has a virtual thread,
+ * so hundreds of stores fit into one JVM.
  */
 @ThreadSafe
 final class MemberLanes implements AutoCloseable {
@@ -76,8 +76,8 @@ final class MemberLanes implements AutoCloseable {
   /** Lets each lane finish its submitted tasks, and returns when no task is running. */
   @Override
   public void close() {
-    // An interrupted thread waits too, because the resources of the lanes are released as soon as
-    // this returns.
+    // Wait even if this thread is interrupted, because the resources that the lanes use are
+    // released as soon as this method returns.
     boolean interrupted = Thread.interrupted();
     try {
       drain();

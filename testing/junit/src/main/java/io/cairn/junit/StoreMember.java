@@ -51,7 +51,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class StoreMember {
-  /** This is etcd's default, so that leases have the same minimum TTL as in etcd. */
+  /**
+   * The election timeout. It is etcd's default, so that leases have the same minimum TTL as in
+   * etcd.
+   */
   static final int ELECTION_MILLIS = 1000;
 
   static final int HEARTBEAT_MILLIS = 100;
@@ -62,7 +65,10 @@ final class StoreMember {
   private static final int FLUSH_MILLIS = 100;
   private static final String TOKEN = "test";
 
-  /** Small enough for hundreds of stores in a JVM, large enough for the largest requests. */
+  /**
+   * Raft's size limits. They are small enough for hundreds of stores in one JVM, and large enough
+   * for the largest requests.
+   */
   private static final RaftSizes SIZES =
       new RaftSizes(
           new WalOptions(RaftConsensus.DIRECTORY, 2 << 20, 1),
@@ -159,7 +165,10 @@ final class StoreMember {
     return running != null;
   }
 
-  /** The store as this member serves it across restarts. Requests are recorded in the journal. */
+  /**
+   * Returns the member's store service, which stays valid across restarts. Requests are recorded in
+   * the journal.
+   */
   StoreService service() {
     return service;
   }
@@ -185,7 +194,7 @@ final class StoreMember {
   }
 
   /**
-   * Completes when the member has published its attributes to the store; the member serves requests
+   * Completes when the member has published its attributes to the store. The member serves requests
    * from then on.
    */
   CompletionStage<Void> announced() {

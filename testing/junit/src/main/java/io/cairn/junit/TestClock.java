@@ -139,8 +139,8 @@ final class TestClock implements TimeSource, AutoCloseable {
     private final long number;
     private final Lane lane;
     private final Runnable task;
-    // Written by the cancelling thread, read by the lane; rule X4 allows a task to run despite a
-    // late cancellation.
+    // Written by the cancelling thread and read by the lane. Rule X4 allows a task to run if it is
+    // cancelled too late.
     private volatile boolean cancelled;
 
     private Timer(long dueNanos, long number, Lane lane, Runnable task) {

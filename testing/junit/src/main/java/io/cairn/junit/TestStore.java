@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Advance time</b> with {@link #advance}. Leases expire only through this method, unless
  *       {@link CairnStore#realTime} is set.
  *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
- *       #slowDisk} and {@link #cutWatches}, each of which waits until the store serves again, if it
- *       can; {@link #heal} undoes all faults.
+ *       #slowDisk} and {@link #cutWatches}, each of which waits until the store serves requests
+ *       again, unless the fault prevents that. {@link #heal} undoes all faults.
  *   <li><b>Inspect</b> its requests and responses with {@link #seen}.
  * </ul>
  *
@@ -130,7 +130,10 @@ public final class TestStore implements AutoCloseable {
     awaitServing(members);
   }
 
-  /** Waits for a leader, and then until the given members serve, unless they are partitioned. */
+  /**
+   * Waits for a leader, and then until the given members serve requests, unless they are
+   * partitioned.
+   */
   private void awaitServing(List<StoreMember> started) {
     if (hasMajority()) {
       awaitLeader();
@@ -232,7 +235,8 @@ public final class TestStore implements AutoCloseable {
       throw new IllegalArgumentException("the duration must not be negative, but is " + duration);
     }
     journal.note("time advances by " + duration.toString().substring(2).toLowerCase(Locale.ROOT));
-    // The store adds up to a millisecond to each lease, so that none expires early in real time.
+    // The store rounds a lease's expiry up by at most a millisecond, so that no lease expires early
+    // in real time. Advance the lease clock by that millisecond too.
     boolean isRounded = leasesRestarted.getAndSet(false);
     leaseTime.advance(duration.toNanos() + (isRounded ? NANOS_PER_MILLI : 0));
     time.advance(duration.toNanos());
@@ -314,7 +318,7 @@ public final class TestStore implements AutoCloseable {
 
   /**
    * Separates these members from all others: no message passes between the two sides, and clients
-   * reach both. Returns when the larger side has a leader. Replaces an earlier partition.
+   * can reach both sides. Returns when the larger side has a leader. Replaces an earlier partition.
    */
   public void partition(int... side) {
     journal.note(
@@ -356,7 +360,10 @@ public final class TestStore implements AutoCloseable {
     return journal.lines();
   }
 
-  /** Closes {@code client} before the store, because closing it afterwards would block. */
+  /**
+   * Registers {@code client} to be closed before the store, because closing the client afterwards
+   * would block.
+   */
   synchronized void closeFirst(AutoCloseable client) {
     clients.push(client);
   }
@@ -451,7 +458,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Returns the leader of a majority if all members that it can reach follow it; otherwise null.
+   * Returns a leader that can reach a majority and is followed by all members that it can reach.
+   * Returns null if there is no such leader.
    */
   private @Nullable StoreMember findLeader() {
     for (StoreMember member : members) {

@@ -21,7 +21,9 @@ public final class EventQueue {
   /** How many of the last events are kept for the report of a failure. */
   private static final int TRACED = 200;
 
-  /** The initial time. It is not zero, so that code that treats zero as a special value fails. */
+  /**
+   * The initial time. It is not zero, in order to expose code that treats zero as a special value.
+   */
   private static final long ORIGIN_NANOS = 1_000_000_000;
 
   /** The heap size below which cancelled events are not removed. */

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 
 /**
  * An in-memory disk that tracks which content is durable. There are two kinds of power failures:
- * {@link #afterPowerCut} loses everything that was not synced, which users of the contract must
- * expect; {@link #powerCut} keeps any of the unsynced sectors and any prefix of the unsynced
- * directory changes. A process exit alone loses nothing.
+ * {@link #afterPowerCut} loses everything that was not synced, which the disk contract allows;
+ * {@link #powerCut} keeps a random subset of the unsynced sectors and a random prefix of the
+ * unsynced directory changes. A process exit alone loses nothing.
  */
 @ThreadSafe
 public final class VirtualDisk implements Disk {
@@ -36,7 +36,7 @@ public final class VirtualDisk implements Disk {
       return content;
     }
 
-    /** Copies the dirty sectors only, since files of a log are large. */
+    /** Copies only the dirty sectors, because log files are large. */
     void sync() {
       if (durable.length != now.length) {
         durable = Arrays.copyOf(durable, now.length);
@@ -296,8 +296,8 @@ public final class VirtualDisk implements Disk {
     @Override
     public void write(long at, ByteBuffer source) {
       synchronized (VirtualDisk.this) {
-        // The power may fail in the middle of the write: any of its sectors may have been written
-        // then.
+        // The power may fail in the middle of the write. Any subset of its sectors may then have
+        // been written.
         boolean last = operationsLeft == 0;
         int length = source.remaining();
         if (at + length > content.now.length) {

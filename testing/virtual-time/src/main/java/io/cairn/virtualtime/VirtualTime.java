@@ -160,7 +160,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return List.copyOf(lanes);
   }
 
-  /** Thrown where a process exits by itself, after its {@link Life} has ended. */
+  /** Thrown when a process exits by itself, after its {@link Life} has ended. */
   public static final class MemberEnded extends Error {
     private static final long serialVersionUID = 1L;
   }

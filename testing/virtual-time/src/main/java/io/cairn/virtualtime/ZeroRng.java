@@ -3,7 +3,10 @@ package io.cairn.virtualtime;
 
 import io.cairn.spi.environment.Rng;
 
-/** A stream of zeros: every random timeout is the shortest. */
+/**
+ * A random number generator that always returns zero, so that every random timeout has its minimum
+ * length.
+ */
 public final class ZeroRng implements Rng {
   @Override
   public long next() {
