@@ -98,7 +98,10 @@ public final class GatewayServices {
     return methods.find("/" + fullName);
   }
 
-  /** Like {@link #method}, but a response that does not fit into memory waits or is refused. */
+  /**
+   * Like {@link #method}, but responses are not sent in parts. A response that does not fit into
+   * memory waits or is refused.
+   */
   public @Nullable ServerMethodDefinition<Bytes, Reply> methodWithWholeResponse(String fullName) {
     return wholeMethods.find("/" + fullName);
   }
@@ -154,8 +157,8 @@ public final class GatewayServices {
    * Begins a call on the event loop of its connection. The listener receives the request messages
    * that {@code call} requests, then the end of the requests, and finally {@code onComplete} when
    * the response has been written, or {@code onCancel} if the connection was closed first. If
-   * {@code call} is a {@code ResponseClient}, it is cut off when it does not read a large response
-   * whose memory other calls need.
+   * {@code call} is a {@code ResponseClient}, it is cut off when it stops reading a large response
+   * while other calls need that memory.
    */
   public static ServerCall.Listener<Bytes> begin(
       ServerMethodDefinition<Bytes, Reply> method,
@@ -167,7 +170,7 @@ public final class GatewayServices {
   /**
    * Checks the login of a client whose request body is large, before {@link #reserve}.
    *
-   * @return the status with which the request is refused, if it is
+   * @return the status with which the request is refused; empty if it is allowed
    */
   public CompletionStage<Optional<Status>> checkLogin(Metadata headers, Attributes connection) {
     return environment

@@ -14,13 +14,16 @@ import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.util.List;
 
-/** The handlers between the socket and grpc-java, which charge the buffers of a connection. */
+/**
+ * The handlers between the socket and grpc-java, which charge buffers to the connection's memory
+ * account.
+ */
 final class GrpcJavaBuffers {
   private GrpcJavaBuffers() {}
 
   /**
-   * Holds incomplete frames and header blocks, and charges them to the connection. In Netty's
-   * decoder, their memory could not be counted.
+   * Holds incomplete frames and header blocks, and charges them to the connection. If Netty's
+   * decoder held them, their memory could not be counted.
    */
   @OnLane("event loop of the connection")
   static final class Input extends ByteToMessageDecoder {
@@ -31,7 +34,7 @@ final class GrpcJavaBuffers {
     private final MemoryCharge charge;
     private int prefaceBytesLeft = PREFACE_BYTES;
 
-    /** The bytes of the complete frames of an incomplete header block. */
+    /** The total size of the frames received so far for an incomplete header block. */
     private int blockBytes;
 
     private boolean isBroken;
@@ -88,7 +91,7 @@ final class GrpcJavaBuffers {
     }
   }
 
-  /** Charges the frames that the operating system has not accepted yet. */
+  /** Charges the connection for the frames that the operating system has not accepted yet. */
   @OnLane("event loop of the connection")
   static final class Output extends ChannelOutboundHandlerAdapter {
     /** The memory for the buffer object, the promise and the queue entry of a write. */

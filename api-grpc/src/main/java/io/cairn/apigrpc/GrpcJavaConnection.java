@@ -37,8 +37,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that grpc-java serves. It sees each frame before grpc-java does, and charges the
- * streams and the requests that grpc-java buffers.
+ * A connection that grpc-java serves. It sees each frame before grpc-java does, and charges the connection's memory account for the streams and for the requests that grpc-java buffers.
  *
  * <p>The server has a direct executor, so grpc-java starts a call while it reads the headers of the
  * stream. A new call therefore belongs to the stream whose headers are being read.
@@ -224,7 +223,10 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
       return listener;
     }
 
-    /** Charges a frame. Returns false if the call has ended, so that the frame is not needed. */
+    /**
+     * Charges the connection for a frame. Returns false if the call has ended and the frame is not
+     * needed.
+     */
     boolean admits(ByteBuf data) {
       EventLoopCall service = call == null ? null : call.service();
       if (service == null || service.isClosed()) {
@@ -266,7 +268,8 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
           service.close(StatusMapping.inflatedMessageTooLarge(environment.messageBytesMax()));
         }
         if (stream.state() != Http2Stream.State.CLOSED) {
-          // The bytes that grpc-java has consumed belong to this request or to earlier ones.
+          // Keep charging only for the bytes that grpc-java has not consumed. The consumed bytes
+          // belong to this request or to earlier ones.
           bufferedBytes = http2.decoder().flowController().unconsumedBytes(stream);
           bufferedFrames = Math.min(bufferedFrames, bufferedBytes);
           charge.set(heldBytes());

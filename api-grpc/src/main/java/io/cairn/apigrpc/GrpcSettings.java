@@ -17,8 +17,7 @@ import io.netty.util.concurrent.Ticker;
  * @param eventLoops how many threads serve connections, at least one
  * @param responseBytesMax the memory limit for large responses in flight, at least one byte; each
  *     takes heap memory and buffers outside the heap. A single response may take twice the limit.
- *     Responses that are sent in parts are not counted; their number is bounded by the memory for
- *     two parts of each. Watch streams may take the same amount again, half of it on the heap and
+ *     Responses that are sent in parts are not counted; their number is limited so that two parts of each fit into this memory. Watch streams may take the same amount again, half of it on the heap and
  *     half in buffers outside the heap
  * @param requestBytesMax the memory limit for large requests in flight, at least one byte; flow
  *     control holds further ones back. A single request may be larger
@@ -37,10 +36,10 @@ public record GrpcSettings(
 
   /**
    * The default settings. There are two loops: a single loop limits reads to one core, and more
-   * than two gain little on small machines. Responses get an eighth of the heap. Requests get half
-   * as much, because a leader may hold the requests of all members at once. An active client reads
-   * a part in far less than a second, so a client that has read nothing for ten seconds is
-   * suspended or dead.
+   * than two gain little on small machines. Large responses get an eighth of the heap. Requests get
+   * half as much, because a leader may hold the requests of all members at once. An active client
+   * reads one part of a response in far less than a second, so a client that has read nothing for
+   * ten seconds is suspended or dead.
    */
   public static GrpcSettings standard() {
     long heapBytes = Runtime.getRuntime().maxMemory();
@@ -67,7 +66,10 @@ public record GrpcSettings(
     }
   }
 
-  /** The environment of a transport whose store accepts requests of {@code storeBytesMax}. */
+  /**
+   * Creates the call environment for a transport whose store accepts requests of up to {@code
+   * storeBytesMax} bytes.
+   */
   CallEnvironment environment(
       EventLog log, int storeBytesMax, boolean measuresDurations, RequestTracer tracer) {
     return new CallEnvironment(

@@ -8,8 +8,8 @@ import io.netty.util.concurrent.Promise;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the transport has its store yet. A transport listens from the beginning of a member's
- * start, so that probes and metrics respond during recovery and without a majority.
+ * Tracks whether the transport has its store yet. A transport listens from the beginning of a
+ * member's start, so that probes and metrics respond during recovery and without a majority.
  */
 @ThreadSafe
 public final class Startup {

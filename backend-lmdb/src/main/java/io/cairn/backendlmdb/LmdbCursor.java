@@ -11,7 +11,7 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbNativeException;
 
 /**
- * A cursor over LMDB, which returns the address of each entry in its memory map.
+ * A cursor over LMDB. For each entry, LMDB returns an address in its memory map.
  *
  * <p>Keys and values are copied into heap chunks that are never reused, so an entry costs a copy
  * but no allocation.

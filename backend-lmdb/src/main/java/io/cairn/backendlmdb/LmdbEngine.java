@@ -17,9 +17,9 @@ import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Txn;
 
 /**
- * An environment with a database per table.
+ * An engine on one LMDB environment, with one LMDB database per table.
  *
- * <p>Views never wait for commits, nor commits for views: a view reads pages that no later commit
+ * <p>Views and commits never wait for each other, because a view reads pages that no later commit
  * touches. Replaced pages are reused once no older view is open; until then the file grows.
  */
 final class LmdbEngine implements StorageEngine {

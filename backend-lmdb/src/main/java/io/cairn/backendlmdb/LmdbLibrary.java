@@ -17,10 +17,10 @@ import org.lmdbjava.Meta;
 import org.lmdbjava.TargetName;
 
 /**
- * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls it. Each is taken
- * from {@code java.library.path} if it is there under the name that it has in its jar. Otherwise it
- * is unpacked once into a directory of the member. By themselves, lmdbjava and jffi would unpack
- * them into the temporary directory at every start.
+ * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls it. Each library is
+ * loaded from {@code java.library.path} if a file there has the same name as in the library's jar.
+ * Otherwise it is unpacked once into a directory of the member. By themselves, lmdbjava and jffi
+ * would unpack them into the temporary directory at every start.
  */
 final class LmdbLibrary {
   private static final String PACKED = "org/lmdbjava/native/";

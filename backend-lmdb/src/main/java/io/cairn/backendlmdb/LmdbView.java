@@ -109,7 +109,7 @@ final class LmdbView implements StorageView {
     }
   }
 
-  /** Runs once, when the view is closed and nothing reads from it. */
+  /** Runs once, after the view has been closed and its last read has finished. */
   private void free() {
     txn.close();
     engine.unpin();

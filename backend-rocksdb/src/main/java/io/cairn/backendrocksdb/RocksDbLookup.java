@@ -14,8 +14,7 @@ import org.rocksdb.RocksIterator;
 
 /**
  * Looks up many keys. For keys that are close together in the table, such as those of one bulk
- * load, stepping with an iterator takes 0.4 us each instead of 1.8 if they are in the block cache,
- * and saves more if they are not. This class therefore first tries to step. If the keys are far
+ * load, stepping with an iterator takes 0.4 us per key, compared with 1.8 us for a single look-up, if the keys are in the block cache. Stepping saves even more if they are not cached. This class therefore first tries to step. If the keys are far
  * apart, it looks up some keys singly and then tries to step again. It starts with only a few
  * single look-ups, because keys that many clients wrote at once lie close together in the middle of
  * a range and further apart at its ends.
@@ -27,7 +26,10 @@ final class RocksDbLookup {
   /** The minimum number of keys for which an iterator is faster than single lookups. */
   private static final int KEYS_TO_WALK_MIN = 4;
 
-  /** Roughly the records in a block, and the number of steps that cost as much as a seek. */
+  /**
+   * The maximum number of iterator steps to a key. It is roughly the number of records in a block,
+   * and that many steps take as long as one seek.
+   */
   private static final int STEPS_MAX = 24;
 
   private static final int JUMPS_IN_A_ROW_MAX = 3;

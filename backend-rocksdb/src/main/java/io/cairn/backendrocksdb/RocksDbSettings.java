@@ -26,7 +26,7 @@ import org.rocksdb.WriteOptions;
  * The RocksDB configuration. All of these are native objects that live as long as the database.
  *
  * <p>{@code memoryBytesMax} is divided into quarters: one for the write buffer of the tables being
- * written, one for the one being flushed, one for the block cache; the last is reserve for
+ * written, one for the one being flushed, one for the block cache; the last quarter is reserved for
  * allocations that RocksDB does not bound. Memory that the write buffers cannot use goes to the
  * cache.
  *
@@ -59,13 +59,14 @@ final class RocksDbSettings implements AutoCloseable {
   private static final int FAIRNESS = 10;
 
   /**
-   * The target size of level 1, into which flushed files are merged. RocksDB counts a file of
-   * deletions as twice the space that the deletions free, so deletions that free half of this limit
-   * are merged as soon as they are in a file. With the default of 256 MiB, 128 MiB of deleted
-   * records could stay for ever, which matters in small stores. Ascending records move between
-   * levels without being rewritten, so their cost does not change. Keeping a million records while
-   * deleting two million wrote 4048 MB instead of 3793 MB. Keeping 50 000 of four million wrote
-   * 2108 MB instead of 2003 MB. CPU time differed by at most 6 %.
+   * The target size of level 1, into which flushed files are merged. RocksDB weighs a file of
+   * deletions as twice the space that the deletions free. Deletions that free half of this size
+   * therefore trigger a merge as soon as they are flushed. With the default of 256 MiB, 128 MiB of
+   * deleted records could stay for ever, which matters in small stores. Ascending records move
+   * between levels without being rewritten, so their cost does not change. With this size, a
+   * workload that keeps a million records and deletes two million wrote 4048 MB instead of 3793 MB.
+   * A workload that keeps 50 000 of four million records wrote 2108 MB instead of 2003 MB. CPU time
+   * differed by at most 6 %.
    */
   private static final long FIRST_LEVEL_BYTES_MAX = 64 << 20;
 
@@ -94,9 +95,9 @@ final class RocksDbSettings implements AutoCloseable {
   final FlushOptions flushes;
 
   /**
-   * The options for {@link RocksDbEngine#reclaim}, which close cancels. They must not be freed
-   * earlier, because RocksDB reads their cancellation flag while it merges, and close may set it at
-   * any time.
+   * The options for {@link RocksDbEngine#reclaim}. Closing the engine cancels a merge through a
+   * flag in these options. They must not be freed before then, because RocksDB reads the flag while
+   * it merges, and the engine may be closed at any time.
    */
   final CompactRangeOptions merges;
 
@@ -171,7 +172,7 @@ final class RocksDbSettings implements AutoCloseable {
         .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES_MAX)
         .setMaxWriteBufferNumber(2)
         // Tables with few, frequently changed keys get a smaller buffer: they fill it slowly, and
-        // its arena grows in steps of an eighth.
+        // RocksDB allocates an eighth of the buffer size at a time.
         .setWriteBufferSize(
             table.keys() == KeyOrder.ASCENDING
                 ? writeBufferBytes

@@ -94,7 +94,7 @@ final class RocksDbView implements StorageView {
     }
   }
 
-  /** Runs once, when the view is closed and nothing reads from it. */
+  /** Runs once, after the view has been closed and its last read has finished. */
   private void free() {
     reads.close();
     database.releaseSnapshot(snapshot);

@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs checkpoints, which copy SQLite's log into its file, while commits and views continue.
  *
- * <p>The log restarts from its beginning at the first commit after a checkpoint that reached its
- * end while no view needed it. Under constant commits, a concurrent checkpoint may never reach the
- * end. So when the log has become long, the writer runs one itself, without concurrent commits;
+ * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the log and no view needs the log. The next commit then restarts the log. Under constant commits, a concurrent checkpoint may never reach the
+ * end. So when the log has become long, the writer runs a checkpoint itself, without concurrent commits;
  * most of the log is in the file by then. Only views that are older than the log's end can keep it
  * growing, for as long as they are open.
  */
@@ -131,7 +130,7 @@ final class Checkpoints implements AutoCloseable {
     }
   }
 
-  /** Waits for a running checkpoint; the rest stays in the log. */
+  /** Waits for a running checkpoint. Pages that have not been checkpointed stay in the log. */
   @Override
   public void close() throws SQLException {
     closed = true;

@@ -15,7 +15,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A file with a SQL table per table. */
+/** An engine on one SQLite file, with one SQL table per table. */
 final class SqliteEngine implements StorageEngine {
   /** How many pages one step of reclaiming moves. Commits wait during a step. */
   private static final int PAGES_RECLAIMED_AT_ONCE = 64;
@@ -29,8 +29,8 @@ final class SqliteEngine implements StorageEngine {
   private final EngineLifecycle lifecycle = new EngineLifecycle(this::release);
 
   /**
-   * Whether commits may not be durable yet; true at first, because an earlier process may have left
-   * some. Guarded by the write lock.
+   * Whether some commits may not be durable yet. It is true at first, because an earlier process
+   * may have left unsynced commits. Guarded by the write lock.
    */
   private boolean unsynced = true;
 

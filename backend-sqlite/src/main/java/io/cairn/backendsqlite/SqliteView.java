@@ -85,7 +85,7 @@ final class SqliteView implements StorageView {
     }
   }
 
-  /** Runs once, when the view is closed and nothing reads from it. */
+  /** Runs once, after the view has been closed and its last read has finished. */
   private void release() {
     try {
       engine.readers().end(session);

@@ -120,7 +120,10 @@ final class SqliteWriter {
     return statement;
   }
 
-  /** REPLACE into a table without row numbers writes without searching for an old row. */
+  /**
+   * Builds the statement. In a WITHOUT ROWID table, REPLACE writes without first searching for an
+   * old row.
+   */
   private static String sql(Shape shape) {
     String table = SqliteFile.quoted(shape.table());
     return shape.puts()

@@ -2,7 +2,7 @@
 /**
  * A storage backend on SQLite: a B-tree in one file that all tools for SQLite can open.
  *
- * <p>A table is a SQL table of keys and values without row numbers. Commits go to SQLite's
+ * <p>A table is a SQL table of keys and values without row ids. Commits go to SQLite's
  * write-ahead log and are not synced ({@code synchronous=NORMAL}); a barrier is one small commit
  * that is synced ({@code FULL}). Because the log is one sequence of frames with chained checksums,
  * everything before it is then durable too. A checkpoint copies the log into the file, on a

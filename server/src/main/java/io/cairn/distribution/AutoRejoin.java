@@ -65,7 +65,9 @@ final class AutoRejoin {
     this.repairs = repairs;
   }
 
-  /** Whether the option is in effect. A member that forces a new cluster has none to rejoin. */
+  /**
+   * Whether the option is in effect. A member that forces a new cluster has no cluster to rejoin.
+   */
   boolean isEnabled() {
     return config.values().isTrue("auto-rejoin") && !config.cluster().forceNew();
   }
@@ -77,7 +79,7 @@ final class AutoRejoin {
     return config.values().isTrue("learner-serves-reads") ? JoinMode.LEARNER : JoinMode.VOTER;
   }
 
-  /** Makes this start replace the member, whose log an earlier start found lost. */
+  /** Makes this start replace the member, because an earlier start found that its log is lost. */
   void replaceMember(StartException why) {
     loss = why;
   }
@@ -182,8 +184,9 @@ final class AutoRejoin {
   }
 
   /**
-   * Whether the directory of a removed member is to be replaced. That is so if the member has
-   * rejoined since the directory was copied, or is about to. An operator's removal stands.
+   * Whether the directory of a removed member is to be replaced. It is replaced if the member has
+   * rejoined since the directory was copied, or is about to rejoin. A member that an operator has
+   * removed stays removed.
    */
   boolean replacesRemoved(long removed, Bootstrap bootstrap, MemberNetwork network) {
     long timeoutNanos =

@@ -57,8 +57,8 @@ final class AutoRepair {
   private final EventLog log;
   private final EngineRebuild rebuild;
 
-  // Written by the start, read by a lane that fails. Returns whether another copy of the data may
-  // exist; null if the member does not rebuild its engine.
+  // Written by the start, read by a lane that fails. The source tells whether another copy of the
+  // data may exist. It is null if the member does not rebuild its engine.
   private volatile @Nullable Source source;
 
   // Used only by the thread that starts the member.
@@ -87,7 +87,8 @@ final class AutoRepair {
    */
   boolean isDue(EngineDirectories engines, Consensus consensus, StoppedMember stopped)
       throws IOException {
-    // A restart would repeat --force-new-cluster, and remove the members that have joined since.
+    // Do not repair with --force-new-cluster: the restart would repeat that option, and remove the
+    // members that have joined in the meantime.
     if (config.values().isTrue("auto-repair")
         && !config.cluster().forceNew()
         && EngineRebuild.isPossibleWith(consensus)) {

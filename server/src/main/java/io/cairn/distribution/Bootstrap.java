@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Determines the ids of a member that has no data directory yet. The ids of a founder of a new
  * cluster follow from the founders' addresses; a member that joins asks the running cluster.
  *
- * <p>Messages are etcd's where it has one.
+ * <p>Error messages use etcd's wording where etcd has an equivalent.
  */
 final class Bootstrap {
   private static final long GUARD_SECONDS = 1;
@@ -50,7 +50,7 @@ final class Bootstrap {
   /**
    * The ids of the member.
    *
-   * @param joinedMembers the members of the running cluster that it joins; none if it founds one
+   * @param joinedMembers the members of the running cluster that it joins; empty if it creates a new cluster
    */
   record Outcome(long clusterId, long memberId, List<Member> joinedMembers) {}
 
@@ -77,8 +77,8 @@ final class Bootstrap {
   }
 
   /**
-   * The first log entries of a new cluster. The list is empty if {@code self} did not found the
-   * configured cluster, so that no entries are invented for a member that joined.
+   * The first log entries of a new cluster. The list is empty if {@code self} is not a founder of
+   * the configured cluster, because a member that joined must not invent entries.
    */
   List<ConfigurationChange> firstEntries(MemberIdentity self) {
     Map<String, Long> ids = founders();
@@ -110,8 +110,8 @@ final class Bootstrap {
   }
 
   /**
-   * Describes a member without a data directory, for {@code --auto-rejoin}. It may found a cluster
-   * only if it is one of the initial members of a new one.
+   * Describes a member without a data directory, for {@code --auto-rejoin}. The member may create a
+   * cluster only if it is configured as an initial member of a new cluster.
    */
   Joiner.Candidate candidate() throws StartException {
     if (origin.joins() || !origin.initial().containsKey(name)) {

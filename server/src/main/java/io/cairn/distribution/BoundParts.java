@@ -95,7 +95,7 @@ final class BoundParts {
     return all;
   }
 
-  /** Adds the backends whose names no plugin has. */
+  /** Adds each backend unless a plugin already has its name. */
   static Plugins withBackends(Plugins plugins, Map<String, Provider<StorageBackend>> backends) {
     Plugins all = plugins;
     for (Map.Entry<String, Provider<StorageBackend>> each : backends.entrySet()) {

@@ -76,7 +76,7 @@ final class DataDirectory implements AutoCloseable {
   /**
    * Opens the directory, creating it if necessary.
    *
-   * @param founding determines the member's ids if there is none
+   * @param founding determines the member's ids if the directory has no identity yet
    * @param backend the name of the storage backend
    * @param durable whether the storage backend keeps its data across restarts
    * @param context is passed to an engine with a shared log, which knows the cluster's id
@@ -264,9 +264,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Whether the remaining files of a member whose backend is not durable can be removed. Its log
-   * would restore only a part of the state, or nothing after log compaction. The log of a member of
-   * a cluster is kept, because it holds votes and acknowledged entries.
+   * Whether the remaining files of a member whose backend is not durable can be removed. That
+   * member's log would restore only a part of the state, or nothing after log compaction. If the
+   * member has peers, its log is kept, because it holds votes and acknowledged entries.
    */
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
       throws IOException {

@@ -31,7 +31,7 @@ public interface Distribution {
         .orElse(() -> Set.copyOf(Plugins.find(classes)));
   }
 
-  /** This distribution with more plugins. */
+  /** Returns this distribution with the plugins {@code more} added. */
   default Distribution with(Plugin... more) {
     return () -> Stream.concat(plugins().stream(), Stream.of(more)).collect(Collectors.toSet());
   }

@@ -6,7 +6,7 @@ import io.cairn.spi.storage.StorageOptions;
 
 /**
  * Divides the file descriptors of the process. A member without a free descriptor cannot write its
- * files and exits, so clients get only the descriptors that the other parts never need.
+ * files and exits, so clients get only the descriptors that the rest of the server never needs.
  *
  * @param clients how many connections clients may have
  * @param peers how many connections other members may open to this member
@@ -19,8 +19,8 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   private static final int PROCESS = 128;
 
   /**
-   * Descriptors for log segments: up to 512 MiB while a snapshot is sent, plus preallocated ones
-   * and those of overlapping syncs.
+   * Descriptors for log segments: enough for 512 MiB of log while a snapshot is sent, plus
+   * preallocated segments and the descriptors of overlapping syncs.
    */
   private static final int LOG = 48;
 
@@ -46,7 +46,7 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   private static final int PEERS_MAX = 256;
   private static final int CLIENTS_MIN = 16;
 
-  /** The divisor for the shares of engine files and of peer connections. */
+  /** Engine files and peer connections each get 1/SHARE of the descriptors. */
   private static final int SHARE = 16;
 
   /** The plan for a server that has the process to itself. */
@@ -54,7 +54,7 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
     return of(ProcessLimits.openFiles());
   }
 
-  /** Divides {@code openFilesMax}; with too few, clients get none. */
+  /** Divides {@code openFilesMax} descriptors. If there are too few, clients get none. */
   static FileDescriptorBudget of(long openFilesMax) {
     int engineFiles =
         Math.clamp(openFilesMax / SHARE, StorageOptions.OPEN_FILES_MIN, ENGINE_FILES_MAX);

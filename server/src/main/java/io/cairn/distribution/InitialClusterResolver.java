@@ -34,9 +34,9 @@ record InitialClusterResolver(
         switch (origin.discovery()) {
           case Discovery.None _ -> new DiscoveredOrigin(name, origin);
           case Discovery.Dns dns -> {
-            // Forged records could name any host that has a certificate.
-            // As in etcd, a CA that the operator has configured is trusted to sign only for
-            // members.
+            // Forged DNS records could name any host that has a certificate, so require
+            // certificates for the discovery domain. As in etcd, that check is skipped if the
+            // operator has configured a CA, which is trusted to sign only for members.
             if (!tls.hasPeerCas()) {
               network.expectCertificatesFor(SearchList.withoutRoot(dns.domain()));
             }

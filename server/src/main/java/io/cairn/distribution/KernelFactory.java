@@ -100,7 +100,9 @@ final class KernelFactory {
     return engines;
   }
 
-  /** The parts with which the member fetches a snapshot instead of opening a kernel. */
+  /**
+   * The components that the member needs when it fetches a snapshot instead of opening a kernel.
+   */
   EngineRebuild.Parts rebuildParts(EngineDirectories engines) {
     return new EngineRebuild.Parts(
         engines,

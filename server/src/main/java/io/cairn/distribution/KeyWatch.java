@@ -56,8 +56,8 @@ public final class KeyWatch implements AutoCloseable {
   }
 
   /**
-   * Completes when the listener will not be called again; exceptionally unless the watch was
-   * closed.
+   * Completes when the listener will not be called again. It completes normally if the watch was
+   * closed, and exceptionally otherwise.
    */
   public CompletionStage<Void> ended() {
     return ended.minimalCompletionStage();

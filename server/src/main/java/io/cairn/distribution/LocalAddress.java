@@ -13,8 +13,8 @@ final class LocalAddress {
   private LocalAddress() {}
 
   /**
-   * The first address in the advertised peer URLs that can be reached from elsewhere; null if all
-   * of them are loopback addresses or names.
+   * The first address in the advertised peer URLs that other hosts can reach; null if the URLs
+   * contain only loopback addresses and host names.
    */
   static @Nullable InetAddress of(List<String> advertisedPeerUrls) {
     return advertisedPeerUrls.stream()

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * The directory of the member's log. With {@code --wal-dir} the operator chooses it, for example on
  * a dedicated disk, and {@code member/wal} is a symbolic link to it. Every reader finds the log
- * through the link, as does a start without the option.
+ * through the link, even a server that is later started without the option.
  */
 final class LogDirectory {
   private final Path link;
@@ -64,7 +64,7 @@ final class LogDirectory {
 
   /**
    * The error for a member that has run before but has no log. Such a member would vote and accept
-   * entries as if it had never acknowledged any.
+   * entries as if it had never voted or acknowledged an entry.
    *
    * @param wanted the directory that the operator has named, if any
    */

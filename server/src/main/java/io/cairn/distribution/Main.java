@@ -136,7 +136,8 @@ public final class Main {
             }
             return next;
           };
-      // A full GC promotes the startup objects now, so that no request waits for that later.
+      // A full GC moves the objects created at startup to the old generation now, so that no
+      // request has to wait for that later.
       StartedServer started = StartedServer.start(servers, signal.received(), System::gc);
       Server server = started.server();
       if (!started.addresses().isEmpty()) {

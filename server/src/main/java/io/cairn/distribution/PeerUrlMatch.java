@@ -42,7 +42,10 @@ final class PeerUrlMatch {
         || (ones.size() == others.size() && resolved(ones).equals(resolved(others)));
   }
 
-  /** Whether {@code url} is one of {@code urls}, by its text or by the address of its host. */
+  /**
+   * Whether {@code url} matches one of {@code urls}, either as a string or after its host name is
+   * resolved.
+   */
   boolean names(List<String> urls, String url) {
     if (urls.contains(url)) {
       return true;

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Founds a cluster from a backup, with the same options and log as the server uses for an empty
- * one.
+ * Creates a cluster from a backup, with the same options and log as the server uses for an empty
+ * cluster.
  */
 final class RestoredFounding implements ClusterFounding {
   // The timing does not affect the log, but the consensus options require it.

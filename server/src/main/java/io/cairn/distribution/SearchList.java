@@ -25,7 +25,10 @@ record SearchList(List<String> domains, int dotsMin) {
     return parse(read("/etc/resolv.conf"), read("/proc/sys/kernel/hostname").strip());
   }
 
-  /** The rules in {@code configuration}; without a list there, the domain of the host is used. */
+  /**
+   * Parses the rules in {@code configuration}. If it has no search list, the domain of the host is
+   * used.
+   */
   static SearchList parse(String configuration, String hostName) {
     int dot = hostName.indexOf('.');
     List<String> domains = dot < 0 ? List.of() : List.of(hostName.substring(dot + 1));

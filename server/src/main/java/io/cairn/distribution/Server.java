@@ -45,8 +45,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member from start to stop.
  *
- * <p>A start first binds all addresses, so that probes and metrics respond. It then goes from the
- * inside out: directory, engine, recovery, consensus, other members, clients. The started parts are
+ * <p>A start first binds all addresses, so that probes and metrics respond. It then starts the parts in this order: directory, engine, recovery, consensus, other members, clients. The started parts are
  * stopped in reverse order, also when a later step fails. A leader transfers leadership before it
  * disconnects its clients.
  */
@@ -341,7 +340,10 @@ public final class Server {
     return kernel.start();
   }
 
-  /** Fails the start, or else restarts the process. The refusal is recorded in the directory. */
+  /**
+   * Handles a lost log. A start in progress fails; a running member restarts the process. The
+   * peers' refusal is recorded in the data directory.
+   */
   private boolean takeOverLoss(ConsensusException found) {
     if (loss.complete(found)) {
       return true;

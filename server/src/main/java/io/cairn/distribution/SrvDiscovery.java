@@ -22,7 +22,7 @@ import javax.naming.directory.InitialDirContext;
  *
  * <p>SRV records do not contain member names. Each member would invent different names for the
  * others, but the logs of a new cluster must start identically. A founder is therefore named by its
- * URL until it has published its name.
+ * URL until it has published its real name.
  *
  * <p>The JDK asks the name servers of the system, or those in its property {@code
  * java.naming.provider.url}.
@@ -81,14 +81,17 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
-    // Release 0.1.0 always derives IDs from the domain, and one of the founders may run that
-    // release.
+    // Derive the IDs from the domain by default. Release 0.1.0 always does so, and another founder
+    // may run that release.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new DiscoveredOrigin(
         self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));
   }
 
-  /** Adds the URLs in the records of the first name of the search list that has any. */
+  /**
+   * Tries the names of the search list in order, and adds the URLs from the first name that has SRV
+   * records.
+   */
   private void addUrls(
       String scheme, String service, Discovery.Dns dns, List<String> urls, List<String> failures) {
     for (String name : search.candidates(service + dns.suffix() + "._tcp." + dns.domain())) {

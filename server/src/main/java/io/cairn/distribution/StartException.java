@@ -40,7 +40,10 @@ public final class StartException extends Exception {
     return failure;
   }
 
-  /** The message without the remedy, which does not apply to an automatic repair. */
+  /**
+   * Returns the message without its advice to the operator, because an automatic repair needs no
+   * advice.
+   */
   String finding() {
     return String.valueOf(getMessage()).split("; |[.?] (?=[A-Z])", 2)[0];
   }

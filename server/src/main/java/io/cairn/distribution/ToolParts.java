@@ -60,7 +60,8 @@ final class ToolParts implements BackendSource {
                       installed.all().stream()
                           .filter(plugin -> !UNUSED.contains(plugin.kind()))
                           .flatMap(plugin -> plugin.options().stream()))
-                  // A flag overrides its variable. The server would refuse to have both set.
+                  // A flag overrides its environment variable here, whereas the server refuses to
+                  // have both set.
                   .filter(option ->
                       flags.stream().noneMatch(flag -> flag.startsWith("--" + option.name() + "=")))
                   .map(Option::variable)

@@ -9,7 +9,8 @@ import java.util.Locale;
 
 /**
  * Checks that a peer connects from an address that its certificate is valid for. As in etcd, the
- * address is compared with the certificate's IP addresses, and with its DNS names by look-ups.
+ * address is compared with the certificate's IP addresses, and its DNS names are checked through
+ * DNS look-ups.
  */
 final class AddressCheck {
   private static final String REMEDY =

@@ -226,7 +226,7 @@ final class ParsedCertificate {
         || purposes.contains(KeyPurposeId.anyExtendedKeyUsage);
   }
 
-  /** Whether the key identifiers suggest that this certificate has issued {@code child}. */
+  /** Whether the key identifiers suggest that this certificate is the issuer of {@code child}. */
   boolean isLikelyIssuerOf(ParsedCertificate child) {
     return Objects.equals(keyId, child.issuerKeyId);
   }

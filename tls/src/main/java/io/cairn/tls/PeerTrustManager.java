@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerTrustManager extends X509ExtendedTrustManager {
   private final Rules rules;
 
-  // Lowered by handshakes on any thread; read when an engine is created.
+  // Handshakes on any thread move this time earlier. It is read when an engine is created.
   private final AtomicReference<Instant> firstExpiry = new AtomicReference<>(Instant.MAX);
 
   /**
@@ -51,7 +51,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     this.rules = rules;
   }
 
-  /** Whether a certificate in any chain that this instance has accepted has expired since. */
+  /** Whether any certificate in a chain that this instance accepted has expired in the meantime. */
   boolean hasAcceptedChainExpired() {
     return rules.clock().instant().isAfter(firstExpiry.get());
   }

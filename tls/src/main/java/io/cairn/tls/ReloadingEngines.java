@@ -25,7 +25,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engines of one role, created from files that may change.
+ * The TLS engines of one role, created from files that may change.
  *
  * <p>The files are read twice a second and compared by content, because modification times are
  * unreliable when files are replaced through symbolic links. Changed files are used completely or

@@ -26,12 +26,16 @@ final class SessionScope {
   private final @Nullable KeyMaterial own;
   private final PeerTrustManager.Rules rules;
 
-  // Any thread may replace it. If two do so at once, one context serves a single connection.
+  // Any thread may replace this value. If two threads do so at once, one of the two new contexts is
+  // used for a single connection only.
   private volatile Generation current;
 
   private record Generation(SSLContext context, PeerTrustManager trust) {}
 
-  /** Connections present {@code own}, if there is one, and apply {@code rules}. */
+  /**
+   * Creates a scope whose connections present the certificate {@code own}, if there is one, and
+   * verify the remote side by {@code rules}.
+   */
   SessionScope(@Nullable KeyMaterial own, PeerTrustManager.Rules rules) {
     this.own = own;
     this.rules = rules;

@@ -114,7 +114,10 @@ final class Signatures {
     }
   }
 
-  /** The mask must use the hash of the message, and the salt must be as long as that hash. */
+  /**
+   * Whether the RSA-PSS parameters are supported. The mask function must use the same hash as the
+   * message, and the salt must be as long as that hash.
+   */
   private static boolean isSupportedPss(X509Certificate x509) {
     try {
       RSASSAPSSparams pss = RSASSAPSSparams.getInstance(x509.getSigAlgParams());

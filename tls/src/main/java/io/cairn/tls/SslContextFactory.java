@@ -115,7 +115,8 @@ record SslContextFactory(
       engine.setSSLParameters(parameters);
     } else {
       engine.setNeedClientAuth(port.demandsCertificates());
-      // The peer port serves its HTTP endpoints over HTTP/1.1 only, and members offer only h2.
+      // The peer port prefers HTTP/1.1, because it serves its HTTP endpoints only in that version.
+      // Members are not affected, because they offer only h2.
       List<String> preferred =
           role == Role.CLIENT_LISTENER ? List.of(HTTP2, HTTP1) : List.of(HTTP1, HTTP2);
       // An empty result means no ALPN protocol. The JDK's default would refuse such clients.

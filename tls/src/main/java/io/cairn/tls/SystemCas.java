@@ -63,8 +63,8 @@ final class SystemCas implements TrustedCas {
   }
 
   /**
-   * Returns none: a certificate request that named every public CA would be too large for some
-   * clients.
+   * Returns no CAs, because a certificate request that named every public CA would be too large for
+   * some clients.
    */
   @Override
   public List<X509Certificate> advertised() {

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 final class TlsResolver {
   private static final int DAYS_PER_YEAR = 365;
 
-  /** Certificates cannot name a time after the year 9999. */
+  /**
+   * The longest validity in years. It is limited because certificates cannot name a time after the
+   * year 9999.
+   */
   private static final int YEARS_MAX = 1000;
 
   private static final Pattern TLS_SCHEME = Pattern.compile("(?i)\\b(https|unixs):");

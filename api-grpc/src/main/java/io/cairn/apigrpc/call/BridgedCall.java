@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a call of grpc-java to an {@link EventLoopCall}, and charges its unsent responses.
+ * Connects a call of grpc-java to an {@link EventLoopCall}, and charges the memory account for its unsent responses.
  *
  * <p>grpc-java buffers any number of messages. It reports only whether the buffered bytes are below
  * a threshold. This class sets that threshold to one byte, so that it learns when the buffer is
@@ -87,7 +87,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
 
   /** Called before each request is passed to the service. */
   public void onRequest(Bytes message) {
-    // Only a subclass that sees the frames of the call has buffered requests to release.
+    // There is nothing to release here. Only a subclass that sees the frames of the call tracks
+    // buffered requests.
   }
 
   /** Called when grpc-java holds no more memory for the call. */
@@ -115,7 +116,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
       throw new StoreException(new Reason.ClientMemoryExhausted());
     }
     MethodDescriptor.MethodType type = getMethodDescriptor().getType();
-    // Large responses are covered by a separate reservation, except for watch responses.
+    // Charge only the start of a large response, because a separate reservation covers it. Watch
+    // responses have no such reservation.
     unsentBytes +=
         MESSAGE_BYTES
             + (type.clientSendsOneMessage()

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 public final class CallDeadlines {
-  /** The minimum time between two scans. A call can exceed its deadline by at most this time. */
+  /**
+   * The minimum time between two scans. A call can therefore exceed its deadline by up to this
+   * time.
+   */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final EventExecutor loop;
@@ -33,7 +36,7 @@ public final class CallDeadlines {
     this.loop = loop;
   }
 
-  /** Runs {@code expire} after {@code timeoutNanos}, unless the result is removed first. */
+  /** Runs {@code expire} after {@code timeoutNanos}, unless the returned entry is removed first. */
   Entry add(long timeoutNanos, Runnable expire) {
     long now = loop.ticker().nanoTime();
     Entry entry = new Entry(now + timeoutNanos, expire);

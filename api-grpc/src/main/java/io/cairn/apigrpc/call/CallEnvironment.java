@@ -69,7 +69,7 @@ public final class CallEnvironment {
   }
 
   /**
-   * Fails if {@code caller} may not send a large request, because it has not logged in. Services
+   * Fails if {@code caller} has not logged in and therefore may not send a large request. Services
    * without a store have no logins.
    */
   public CompletionStage<?> authorizeLargeRequest(Caller caller) {

@@ -45,7 +45,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    */
   private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The marker that replaces the list of actions once the call has ended. */
+  /** The marker that replaces the list of end actions once the call has ended. */
   private static final EndAction ENDED = new EndAction(() -> {}, null);
 
   public final ServerCall<Bytes, Reply> call;
@@ -222,7 +222,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
 
   /**
    * Starts the check for a stalled client, after a part of a large response has been sent. If
-   * {@code client} stops reading while other calls need the memory, it loses its reservation.
+   * {@code client} stops reading while other calls need the memory, the client loses its memory
+   * reservation.
    */
   public final void checkThatTakes(ResponseClient client) {
     if (stalledCheck == null && !ended()) {
@@ -237,8 +238,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Ends the call, because other calls need the memory of the response that {@code client} does not
-   * read.
+   * Ends the call, because {@code client} does not read its response and other calls need that
+   * memory.
    */
   public final void cutOff(ResponseClient client) {
     run(() -> close(StatusMapping.of(new Reason.ResponsesExhausted())));

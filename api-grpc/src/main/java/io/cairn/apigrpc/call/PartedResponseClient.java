@@ -4,11 +4,14 @@ package io.cairn.apigrpc.call;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.OnLane;
 
-/** The client of a gateway call that can send a response which does not fit into memory. */
+/**
+ * The client side of a gateway call. It can send a response in parts if the response does not fit
+ * into memory.
+ */
 @OnLane("event loop of the connection")
 public interface PartedResponseClient extends ResponseClient {
   /**
-   * Sends some fields of the response. The call's message then has only the last fields.
+   * Sends some fields of the response. The call's final message then contains only the remaining fields.
    *
    * @param whenWritten runs when the memory of the fields has been freed, unless the call ends
    *     first

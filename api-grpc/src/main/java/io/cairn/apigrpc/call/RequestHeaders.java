@@ -19,7 +19,8 @@ public final class RequestHeaders implements RequestMetadata.Headers {
   private static final String[] NONE = {};
 
   /**
-   * A timeout up to this value expires before the call can begin, so the call must have no effect.
+   * A timeout of at most this many nanoseconds expires before the call can begin. Such a call must
+   * have no effect.
    */
   private static final long EXPIRED_NANOS = 1_000;
 
@@ -106,7 +107,7 @@ public final class RequestHeaders implements RequestMetadata.Headers {
     return bytes;
   }
 
-  /** Returns whether a request may have the field. */
+  /** Adds a header field. Returns false if a request must not have that field. */
   private boolean add(String name, String value) {
     boolean isValid = true;
     switch (name) {

@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the caller from a call's headers.
+ * Derives the {@code Caller} from a call's headers.
  *
  * <p>If a header is repeated, the first one counts, as in etcd.
  */
@@ -92,7 +92,7 @@ public final class RequestMetadata {
     return headers.first(CLIENT_API_VERSION);
   }
 
-  /** Whether {@code version} is absent or could be decoded, as a metric label must be. */
+  /** Whether {@code version} is absent or is valid UTF-8, which a metric label requires. */
   public static boolean isValidApiVersion(@Nullable String version) {
     return version == null || version.indexOf('\ufffd') < 0;
   }

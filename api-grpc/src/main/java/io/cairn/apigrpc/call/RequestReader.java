@@ -23,9 +23,7 @@ import org.jspecify.annotations.Nullable;
  * small ones at once, large ones when the {@link RequestMemoryLimiter} has memory for them.
  *
  * <p>Data stays outside the heap until its message is complete and wanted. Flow control keeps it
- * below {@link #WINDOW_BYTES}, so a large request waits at its client. Its size is known from its
- * prefix. It is admitted only if its caller has logged in; then the client may send all of it. Data
- * without an admission is charged to the connection.
+ * below {@link #WINDOW_BYTES}, so the rest of a large request stays with the client. The size of a request is known from its prefix. A large request is admitted only if its caller has logged in; then the client may send all of it. Data that has not been admitted is charged to the connection.
  */
 @OnLane("event loop of the connection")
 public final class RequestReader {
@@ -106,8 +104,8 @@ public final class RequestReader {
   }
 
   /**
-   * Charges buffered data. The charge is created lazily, because most requests arrive in one frame
-   * and are never buffered.
+   * Charges the connection for buffered data. The charge is created lazily, because most requests
+   * arrive in one frame and are never buffered.
    */
   private void charge(int bytes) {
     if (charge == null && bytes > 0) {
@@ -206,12 +204,18 @@ public final class RequestReader {
     return admit(inflatedBytesMax(held.length())) ? inflate() : null;
   }
 
-  /** The peak memory for inflating a message, which is held twice: in pieces, and whole. */
+  /**
+   * The peak memory for inflating a message. The result is in memory twice: in pieces, and as a
+   * whole.
+   */
   private long inflatedBytesMax(long length) {
     return 2 * Math.min(length * INFLATION_MAX, bytesMax());
   }
 
-  /** Whether the first message may take {@code heapBytes}; otherwise it waits or was refused. */
+  /**
+   * Whether the first message may take {@code heapBytes} of heap. If not, the message waits or has
+   * been refused.
+   */
   private boolean admit(long heapBytes) {
     if (login == Login.UNCHECKED) {
       login = Login.PENDING;

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The codes and messages of every refusal, as etcd 3.7 sends them.
  *
  * <p>Clients of every language compare the messages, several for equality, so they must match
- * etcd's exactly. Two refusals have a code other than the one that etcd declares for them, because
- * etcd itself sends them so: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are
+ * etcd's exactly. For two refusals, etcd sends a different code than it declares, and so does this class: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are
  * sent as {@code UNKNOWN}. Messages that etcd does not have begin with {@code cairn:}.
  */
 public final class StatusMapping {
@@ -271,7 +270,10 @@ public final class StatusMapping {
         : status;
   }
 
-  /** The client has part of a watch response, and the rest cannot be read any more. */
+  /**
+   * The status for a watch response that was sent in part, and whose remaining events can no longer
+   * be read from the store.
+   */
   public static Status watchInterrupted() {
     return Status.UNAVAILABLE.withDescription(
         "cairn: the events were compacted while they were being sent");

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the bytes of large responses, from the store's reads to the socket.
+ * Bounds the memory of large responses, from the time the store reads them until they are written to the socket.
  *
- * <p>The store collects a long response on the heap, and the transport takes a complete response
+ * <p>The store collects a large response on the heap, and the transport takes a complete response
  * into its buffers, however slowly the client reads. A few clients that request large ranges and do
  * not read would otherwise fill the memory of the process. So each call has an account: the store
  * reserves the memory that it collects, and any other large response is reserved before it is
@@ -32,10 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
  *       decides when.
- *   <li>Any other read is aborted, releases its memory, and waits in the queue to start again with
- *       twice the memory that proved too little. The only read in flight may use twice the budget;
- *       a larger one is always refused. It waits as long as its client does and earlier calls make
- *       progress.
+ *   <li>Any other read is aborted, releases its memory, and waits in the queue to start again with twice as much memory as it last needed. A read may use twice the budget if no other read is in flight; a larger read is always refused. A queued read waits as long as its client waits and earlier calls make progress.
  *   <li>A response that is complete already waits in the same queue only for a while, because its
  *       memory is in use. After that it is refused.
  * </ul>
@@ -77,7 +74,7 @@ public final class ResponseMemoryLimiter {
   public ResponseMemoryLimiter(long capacity, long stalledMillis) {
     this.capacity = capacity;
     this.stalledMillis = stalledMillis;
-    // Two parts for each call: one is read while the other is written.
+    // Each call needs memory for two parts: one is read while the other is written.
     long atOnce = capacity / (2 * LongRangeResult.PART_BYTES);
     this.streamingSlots = new StreamingSlots(Math.clamp(atOnce, 1, SLOTS_MAX), stalledMillis);
   }
@@ -128,7 +125,8 @@ public final class ResponseMemoryLimiter {
     public boolean take(long bytes) {
       synchronized (ResponseMemoryLimiter.this) {
         boolean alone = used == taken;
-        // Refuse a call that has ended. Otherwise its write could read without a memory limit.
+        // Refuse a call that has ended. Otherwise a write that is still running for that call could
+        // read without a memory limit.
         if (ended) {
           return false;
         }

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * exhaust memory nor delay the events of clients that do.
  *
  * <p>A message is sent in pieces, the next one when the operating system has accepted the previous
- * one. Two things take memory meanwhile, and each may take half of the budget:
+ * one. Two kinds of data take memory meanwhile, and each may take half of the budget:
  *
  * <ul>
  *   <li><b>Pieces</b> in the network's buffers. The size of a piece is a share of the free budget,
  *       so that stalled streams always leave memory for the others. {@link #PIECE_BYTES_MIN} is
- *       always allowed, because a stream costs more than that in any case.
+ *       always allowed, because a stream takes more memory than that in any case.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
  *       which watchers of the same keys share; an array counts once. When the budget is exhausted,
  *       the streams that have held their events for longest drop those events, and read them again
@@ -46,8 +46,8 @@ public final class WatchMemoryLimiter {
   private static final int SHARES = 256;
 
   /**
-   * How long a stream may keep its events in memory while other streams wait. A client that is
-   * reading needs less time.
+   * How long a stream may keep its events in memory while other streams wait. A client that keeps
+   * reading receives them in less time.
    */
   static final long HOLD_MILLIS = 250;
 

@@ -21,8 +21,9 @@ public final class WatchMetrics {
   private final Histogram progress = Histogram.ofSeconds(0.001, 14);
 
   /**
-   * Measures one stream, turn by turn. The clock is read once per turn, not per message, so each
-   * message is recorded with the mean duration of its turn.
+   * Measures one stream. A turn is one pass in which the stream sends its pending messages. The
+   * clock is read once per turn, not per message, so each message is recorded with the mean
+   * duration of its turn.
    */
   @OnLane("event loop of the connection")
   public final class StreamTimes {

@@ -62,7 +62,8 @@ final class GatewayStreamedResponse {
       return;
     }
     if (left == range.fieldBytes()) {
-      // The head is sent only with the first part, so that an early failure still gets its status.
+      // Send the head only with the first part, so that a failure before then can still be reported
+      // with its own status.
       client.sendPart(Replies.rangeHead(range), () -> {});
     }
     Reply fields = Replies.rangeFields(kvs);

@@ -144,7 +144,7 @@ final class HealthCalls {
 
     @Override
     public void proceed() {
-      // The only response is sent when the request arrives.
+      // There is nothing to do: the only response is sent when the request arrives.
     }
 
     @Override

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with one request and a response in parts, each of which is requested when the client can
- * accept it.
+ * A call with one request and a response in parts. Each part is requested from the store when the
+ * client can accept it.
  */
 final class ServerStreamingCall<Q, P> extends EventLoopCall {
 
@@ -87,7 +87,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
       close(StatusMapping.moreThanOneRequest());
       return;
     }
-    // The charge covers the message and the keys that the store derives from it.
+    // The memory charge covers the message and the keys that the store derives from it.
     require(requestCharge, 3L * message.length());
     request = decoder.decode(message);
   }

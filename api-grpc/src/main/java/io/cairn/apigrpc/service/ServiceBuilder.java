@@ -70,7 +70,8 @@ public final class ServiceBuilder {
   }
 
   /**
-   * Adds a method with one request and a response in parts that ends when the client disconnects.
+   * Adds a method with one request and a stream of responses. The stream ends when the client
+   * disconnects.
    */
   <Q, P> ServiceBuilder observed(
       String name, UnaryMethod.Decoder<Q> decoder, ServerStreamingCall.Opening<Q, P> opening) {

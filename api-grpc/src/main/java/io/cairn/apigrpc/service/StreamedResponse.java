@@ -17,10 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a message that is too long for memory.
+ * Sends a message that is too large to hold in memory.
  *
  * <p>Its length is sent first, then part after part: the next part is read while one is being
- * written. It therefore takes the memory of two parts, however long it is and however slowly the
+ * written. The message therefore takes the memory of two parts, however large it is and however slowly the
  * client reads.
  *
  * <p>A part may fail after the message has begun: compaction may have removed its revision, or the

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the call. An immediate result is written at once. A result that completes later, on a lane of the
  * store, is stored in {@link #result} or {@link #failure} and written by the loop.
  *
- * <p>The request stays charged until the store has responded, even if the client cancels the call
+ * <p>The memory of the request stays charged to the connection until the store has responded, even if the client cancels the call
  * or disconnects, because the store keeps it that long.
  */
 final class UnaryCall<Q, R> extends EventLoopCall
@@ -41,7 +41,10 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** The memory for the futures and queue entries of a request in the store. */
   private static final int PENDING_BYTES = 512;
 
-  /** A request of up to this size is charged only if the store does not respond immediately. */
+  /**
+   * A request of up to this size is charged to the connection only if the store does not respond
+   * immediately.
+   */
   private static final int COVERED_BYTES = 256;
 
   /**
@@ -55,7 +58,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** Whether the call may wait indefinitely for its response, as a lock request does. */
   private final boolean isWaiting;
 
-  /** Null while the charge of the stream covers the request. */
+  /** The memory charge for the request; null while the charge for the stream covers it. */
   private @Nullable MemoryCharge charge;
 
   private long requestBytes;
@@ -225,7 +228,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   }
 
   /**
-   * Continues after the wait for memory; {@code none} is the failure, or null if it was granted.
+   * Continues after the wait for memory. {@code none} is the failure of the wait, or null if the
+   * memory was granted.
    */
   private void resume(@Nullable Throwable none) {
     Reply reply = large;

@@ -28,7 +28,7 @@ final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchOutput output;
   private final WatchMetrics.StreamTimes times;
 
-  /** The number of requests handled so far. Each allows one more request to be read. */
+  /** The number of requests handled so far. For each of them, one more request may be read. */
   private int requestsTaken;
 
   WatchCall(

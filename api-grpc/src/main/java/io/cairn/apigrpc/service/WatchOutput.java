@@ -102,7 +102,7 @@ final class WatchOutput {
     return true;
   }
 
-  /** Whether the piece has room for another message, or for its beginning. */
+  /** Whether the piece has space for another message, or at least for the beginning of one. */
   boolean hasRoom() {
     return rest == null && (piece == null || piece.readableBytes() < pieceBytesMax);
   }

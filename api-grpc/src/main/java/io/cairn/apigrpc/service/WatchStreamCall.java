@@ -98,7 +98,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
 
   @Override
   public final void halfClosed() {
-    // The watchers continue.
+    // The watchers continue after the client has half-closed the call.
   }
 
   @Override
@@ -115,7 +115,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
       return;
     }
     if (draining && !isWithinMessage()) {
-      // Clients reconnect only after this status. After any other status they give up the watch.
+      // Clients reconnect only after the status for a stopped server. After any other status they
+      // give up the watch.
       fail(new StoreException(new Reason.Stopped()));
       return;
     }

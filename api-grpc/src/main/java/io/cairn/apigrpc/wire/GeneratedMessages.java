@@ -12,8 +12,8 @@ import io.cairn.apiprotos.etcdserverpb.ResponseHeader;
 import io.cairn.spi.store.Bytes;
 
 /**
- * Converts between slices and generated classes, for messages that are too rare to be encoded by
- * hand.
+ * Converts between byte slices and protobuf's generated classes, for messages that are too rare to
+ * justify a hand-written codec.
  */
 final class GeneratedMessages {
 

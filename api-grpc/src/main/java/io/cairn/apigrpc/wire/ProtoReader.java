@@ -19,8 +19,8 @@ import io.cairn.spi.store.Bytes;
 public final class ProtoReader {
 
   /**
-   * The default of {@code --max-txn-ops} lets transactions nest 128 deep. Each transaction takes
-   * two message levels, and so do the operations of the innermost transaction.
+   * The default of {@code --max-txn-ops} lets transactions nest 128 deep. Each transaction adds two
+   * levels of nested messages, and the operations of the innermost transaction add two more.
    */
   static final int DEPTH_MAX = 2 * 128 + 2;
 

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * once, into the transport's buffer.
  *
  * <p>A reply is written <b>backwards</b>, last field first. Protobuf puts a length before every
- * nested message; when writing backwards, the length is known by the time it is needed, so that a
- * nested message costs a subtraction and no separate pass. Slices are referenced, not copied; only
+ * nested message; when writing backwards, the length is known by the time it is needed, so a subtraction yields the length and no separate pass is needed. Slices are referenced, not copied; only
  * the framing goes to a small array, which is filled from its end.
  *
  * <p><b>Threads.</b> One at a time.
@@ -64,7 +63,10 @@ public final class Reply {
     return new Reply(message);
   }
 
-  /** The number of bytes written so far; the difference of two sizes is the length between them. */
+  /**
+   * The number of bytes written so far. The difference between two results is the length of what
+   * was written in between.
+   */
   public long size() {
     return own.length - head + sliceBytes;
   }

@@ -29,12 +29,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Carries one request that is not gRPC, and its response, over an HTTP/2 stream. */
+/** Carries one plain HTTP request (not gRPC) and its response over an HTTP/2 stream. */
 @OnLane("event loop of the connection")
 public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   /**
-   * The initial window. It grows with the body, so that a request that must wait has buffered
-   * little data.
+   * The initial flow-control window. The window grows as the body is read, so a request that must
+   * wait buffers little data.
    */
   private static final int WINDOW_BYTES_MIN = 64 << 10;
 
@@ -51,7 +51,7 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   private final Http2Stream stream;
   private final ServedRequest served;
 
-  /** The memory charge for queued output. The stream itself charges the first piece. */
+  /** The memory charge for queued output. The stream's own charge covers the first piece. */
   private final MemoryCharge unsent;
 
   /** The length that the client has announced; -1 if it has not. */

@@ -14,7 +14,10 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
 import java.util.List;
 
-/** Netty's decoder of HTTP/1.1 requests, which also charges its buffers to the connection. */
+/**
+ * Netty's decoder of HTTP/1.1 requests, extended to charge its buffers to the connection's memory
+ * account.
+ */
 @OnLane("event loop of the connection")
 final class RequestDecoder extends HttpRequestDecoder {
   /** The limit for all headers of a request together, as for gRPC. Tokens can be long. */
@@ -28,14 +31,17 @@ final class RequestDecoder extends HttpRequestDecoder {
 
   private final MemoryCharge charge;
 
-  /** The byte count and the header count of the incomplete head or trailers. */
+  /**
+   * The number of bytes and of headers received so far in an incomplete request head or trailer
+   * section.
+   */
   private int headBytes;
 
   private int fields;
 
   /**
-   * The longest head so far. The decoder's line buffer never shrinks, and is at most twice this
-   * long.
+   * The length of the longest request head so far. The decoder's line buffer never shrinks, and is
+   * at most twice this long.
    */
   private int headBytesMax;
 
@@ -54,8 +60,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
     super.channelRead(context, bytes);
-    // The fixed cost of a connection covers an ordinary request head, so that the connection can
-    // count as idle.
+    // Do not charge for the line buffer of an ordinary request head. The fixed memory charge of the
+    // connection covers it, so the connection can still count as idle.
     int lineBuffer = headBytesMax > MemoryAccount.SPARE_BYTES ? 2 * headBytesMax : 0;
     charge.set(
         (long) internalBuffer().capacity()

@@ -33,7 +33,7 @@ final class ServedRequest implements Exchange {
         new HttpResponder(channel, request, sink, router.commonHeaders(request), router.log());
   }
 
-  /** The memory that the head of {@code request} takes. */
+  /** The memory that the request line and headers of {@code request} take. */
   static long bytesOf(HttpRequest request) {
     long bytes = (long) REQUEST_BYTES + request.uri().length();
     for (var fields = request.headers().iteratorCharSequence(); fields.hasNext(); ) {

@@ -11,7 +11,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.socket.DuplexChannel;
 
-/** Writes to the socket of an HTTP/1.1 connection, and charges the unsent bytes. */
+/**
+ * Writes to the socket of an HTTP/1.1 connection, and charges the connection's memory account for
+ * the unsent bytes.
+ */
 @OnLane("event loop of the connection")
 final class SocketOutput implements ResponseClient {
   private final Channel channel;

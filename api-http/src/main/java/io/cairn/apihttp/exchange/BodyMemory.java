@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory for the body of one request, which is charged to its connection.
  *
- * <p>As with gRPC, a large body is not read until its client has logged in and it is admitted, so
- * that many large requests are served in turn and not refused. A client that then stops sending
+ * <p>As with gRPC, a large body is not read until its client has logged in and memory has been reserved for the body. Many concurrent large requests are thus served in turn instead of being refused. A client that then stops sending
  * loses its reservation if other requests are queued.
  */
 @OnLane("event loop of the connection")
@@ -133,8 +132,8 @@ public final class BodyMemory {
   }
 
   /**
-   * Called when the whole body has arrived. The caller now charges the request that it decodes from
-   * the body.
+   * Called when the whole body has arrived. From now on, the caller accounts for the memory of the
+   * request that it decodes from the body.
    */
   public void complete() {
     charge.close();

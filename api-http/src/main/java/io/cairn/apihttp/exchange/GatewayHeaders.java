@@ -18,7 +18,7 @@ public final class GatewayHeaders {
 
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
-  /** The WebSocket subprotocol name after which browsers send a token. */
+  /** Browsers send a token as the WebSocket subprotocol that follows this one in the list. */
   public static final String BEARER = "Bearer";
 
   private static final String METADATA_PREFIX = "grpc-metadata-";

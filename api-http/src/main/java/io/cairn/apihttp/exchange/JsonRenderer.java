@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Converts long pages of {@code /kv} to JSON on a separate lane. With many small keys, the
+ * Converts large pages of {@code /kv} to JSON on a separate lane. With many small keys, the
  * conversion would noticeably delay the other clients of the event loop.
  */
 @ThreadSafe

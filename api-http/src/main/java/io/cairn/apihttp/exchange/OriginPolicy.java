@@ -63,8 +63,8 @@ public final class OriginPolicy {
   }
 
   /**
-   * A proxy may change the host and the scheme, so the browser's {@code Sec-Fetch-Site} takes
-   * precedence.
+   * Whether the request comes from the server's own origin. The browser's {@code Sec-Fetch-Site}
+   * header takes precedence, because a proxy may change the host and the scheme.
    */
   private static boolean isSameOrigin(String origin, HttpHeaders headers) {
     String site = headers.get("Sec-Fetch-Site");

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
  * Sends one response to its client over HTTP/1.1, HTTP/2 or a WebSocket. The sink owns the buffers
- * that it is given, and charges them to the connection until they are sent.
+ * that it is given, and charges their memory to the connection until they are sent.
  */
 @OnLane("event loop of the connection")
 public interface ResponseSink extends ResponseClient {

@@ -137,7 +137,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     if (hasInputEnded()) {
       var _ = body.rest(); // As in etcd, input after the one request is ignored.
       if (route.isStream() || awaitsOthers()) {
-        // The call may never end, and its reservation would block the large requests of others.
+        // Release the reservation. The call may never end, and would block the large requests of
+        // other clients.
         bodyMemory.release();
         response.read(true);
       } else {

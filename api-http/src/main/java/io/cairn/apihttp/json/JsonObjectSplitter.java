@@ -24,7 +24,7 @@ public final class JsonObjectSplitter {
   private boolean inString;
   private boolean escaped;
 
-  /** Accepts objects of at most {@code bytesMax} bytes. */
+  /** Creates a splitter that accepts objects of at most {@code bytesMax} bytes. */
   public JsonObjectSplitter(int bytesMax) {
     this.bytesMax = bytesMax;
   }

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Changes of keys as server-sent events, which browsers and many tools understand.
  *
  * <p>The last event of a revision carries that revision as its id. A client that reconnects sends
- * the last id that it saw, and resumes after that revision. It also gets an id before the first
- * event, so that it misses nothing. While there are no events it gets ids periodically, so that its
- * resume point is not compacted away.
+ * the last id that it saw, and resumes after that revision. The client also gets an id before the first event, so that it misses nothing. While there are no events, the client gets ids periodically, so that compaction does not overtake its resume point.
  */
 final class KeyEvents implements StreamFormat {
   private static final String LAST_ID = "Last-Event-ID";
@@ -78,7 +76,7 @@ final class KeyEvents implements StreamFormat {
     };
   }
 
-  /** The length of the fields before the events, which are the last fields of a message. */
+  /** The length of the fields that precede the events. The events are always last in a message. */
   private static int headBytes(ByteBuffer message) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(message);
     int bytes = 0;

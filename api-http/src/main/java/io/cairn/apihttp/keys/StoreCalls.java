@@ -45,7 +45,7 @@ final class StoreCalls {
   private final HttpResponder response;
   private final Set<Call<?>> running = new LinkedHashSet<>();
 
-  /** The completed calls whose results may still be in memory as part of the response. */
+  /** The completed calls whose results may still be held in memory for the HTTP response. */
   private final List<Call<?>> responded = new ArrayList<>();
 
   private boolean completed;
@@ -78,8 +78,8 @@ final class StoreCalls {
     if (definition == null) {
       throw new IllegalArgumentException("no method '" + method + "'");
     }
-    // Do not charge after the HTTP request has ended, as when a lease is revoked late: the charge
-    // would never be released.
+    // Do not charge memory after the HTTP request has ended, because the charge would never be
+    // released. That can happen when a lease is revoked late.
     if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
       return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
     }

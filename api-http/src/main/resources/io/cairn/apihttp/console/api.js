@@ -5,7 +5,7 @@ import {fromBase64, toBase64} from './bytes.js';
 const TOKEN = 'cairn-token';
 const USER = 'cairn-user';
 
-/** A longer response could stall the page, so it is read only when the user asks for it. */
+/** A larger response could stall the page, so it is read only when the user asks for it. */
 const RESPONSE_BYTES_MAX = 1000000;
 
 /** Longer keys do not fit into the path of a request, where each byte takes three characters. */

@@ -14,7 +14,7 @@ const RENDER_MILLIS = 250;
 const RETRY_MILLIS = 1000;
 const PREVIEW_CHARS = 300;
 
-/** Enough Base64 for the preview, and a multiple of four. */
+/** The number of Base64 characters decoded for a preview. It is a multiple of four. */
 const PREVIEW_BASE64 = 2000;
 
 /** The gRPC code of a member that is stopping or has no leader. */
@@ -67,7 +67,7 @@ export function changesPage(address, signal) {
     }
     throw error;
   }));
-  // A store may change far more often than a page can be rendered.
+  // Render on a timer, because the store may change far more often than the page can be rendered.
   const timer = setInterval(() => {
     if (arrived.length > 0 && pause.getAttribute('aria-pressed') === 'false') {
       add(arrived, list);
@@ -135,7 +135,7 @@ function add(events, list) {
   }
 }
 
-/** The beginning of a value as text, or in the form that suits its bytes. */
+/** Returns the beginning of a value as text. A value that is not text is shown in its first format from `forms`. */
 function preview(base64) {
   const start = fromBase64(base64.slice(0, PREVIEW_BASE64));
   // The cut may fall within a character of up to four bytes.

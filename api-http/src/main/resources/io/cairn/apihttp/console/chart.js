@@ -41,7 +41,7 @@ export function chart(title, samples, series, {format, least, base = 1000}) {
     el('div', {class: 'times'}, [end - span, end - span / 2, end].map((time) => el('span', {}, CLOCK.format(time)))));
 }
 
-/** The next round number whose half is round too. */
+/** Rounds up to a round number whose half is also a round number. */
 function roundUp(value, base) {
   const unit = base ** Math.floor(Math.log(value) / Math.log(base));
   const power = 10 ** Math.floor(Math.log10(value / unit));

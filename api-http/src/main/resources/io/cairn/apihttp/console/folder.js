@@ -12,7 +12,10 @@ import {entries, nameOffset, snapshot} from './store.js';
 
 const RANKED_MAX = 6;
 
-/** A sample of keys can miss a folder of few large values, so the first entries of the list are measured too. */
+/**
+ * The number of list entries that are measured in addition to the sample, because a sample of keys can miss a folder
+ * with a few large values.
+ */
 const LISTED_CANDIDATES_MAX = 32;
 
 /** The browser holds a download in memory. */

@@ -1,4 +1,4 @@
-// Formats JSON. Numbers, escapes and duplicate names stay as they were written, which `JSON.stringify` would not ensure.
+// Formats JSON. Unlike `JSON.stringify`, this module keeps numbers, escapes and duplicate names as they were written.
 
 /** JSON that is nested deeper is shown unformatted. */
 const DEPTH_MAX = 200;

@@ -27,7 +27,7 @@ export function keysPage(address, signal) {
   const split = el('div', {class: 'split'}, el('section', {class: 'panel folder', 'aria-label': 'Folder'}, list.elements), detail);
   let openings = 0;
 
-  /** The address follows the choice, so that the user can share it or come back to it. */
+  /** Update the URL to the chosen key, so that the user can share the link or come back to it. */
   const choose = (key) => {
     list.mark(key);
     split.classList.toggle('opened', key !== null);

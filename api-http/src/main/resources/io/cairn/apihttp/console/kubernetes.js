@@ -17,7 +17,7 @@ const INDENT_MAX = 100;
 const TIMES = new Set(['creationTimestamp', 'deletionTimestamp']);
 const MAPS = new Set(['labels', 'annotations', 'data', 'binaryData']);
 
-/** The remaining fields of the kinds that have no spec and status. */
+/** The other fields of the Kubernetes kinds that have no `spec` and `status`. */
 const KINDS = {
   ConfigMap: {2: 'data', 3: 'binaryData', 4: 'immutable'},
   Secret: {2: 'data', 3: 'type', 5: 'immutable'},
@@ -131,7 +131,8 @@ function outline(message, names, indent) {
     if (MAPS.has(name) && inner) {
       return [`${indent}${name}.${asText(first(inner, 1))}: ${readable(first(inner, 2), indent)}`];
     }
-    // A short string may parse as a message too, but a real message contains bytes that text does not.
+    // A short string may also parse as a protobuf message. A real message differs in that it contains unprintable
+    // bytes.
     const text = asText(value);
     if (text !== null && (!inner?.length || /^[\x20-\x7e]*$/.test(text))) {
       return [line + readable(value, indent)];

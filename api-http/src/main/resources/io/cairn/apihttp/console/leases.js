@@ -69,7 +69,7 @@ async function list(signal) {
   }
 }
 
-/** If the keys of the lease cannot be listed, `unlisted` describes them. */
+/** Describes a lease. If its keys cannot be listed, the field `unlisted` has a text to show in their place. */
 async function describe(id, signal) {
   const timeToLive = async (keys, unlisted = '') => {
     const lease = await call('lease/timetolive', {ID: id, keys}, {signal});

@@ -5,7 +5,7 @@ import {call, get, needsLogin, StoreError} from './api.js';
 import {hexId} from './format.js';
 import {count, mean, rates, scrape, sum} from './metrics.js';
 
-/** A failure shows after at most one period plus one timeout. */
+/** A failure becomes visible after at most one polling period plus one timeout. */
 export const PERIOD_MILLIS = 2000;
 const TIMEOUT_MILLIS = 2000;
 
@@ -64,7 +64,7 @@ async function poll() {
   const peers = members.find(({self}) => self)?.metrics?.peers;
   for (const member of members) {
     member.connected = peers?.get(hexId(member.id));
-    // The browser may have no route to a member that is fine, for example through a port forward.
+    // The browser may be unable to reach a healthy member, for example if it connects through a port forward.
     member.down = !member.responds && (!member.connected || reachedAt.has(member.id));
   }
   record(members, own);

@@ -59,7 +59,7 @@ export function quiet(...children) {
   return el('p', {class: 'quiet'}, children);
 }
 
-/** A short state. The tone is `good`, `warning`, `critical` or empty. */
+/** A badge with a short status text. The tone is `good`, `warning`, `critical` or empty. */
 export function badge(text, tone = '') {
   return el('span', {class: `badge ${tone}`}, text);
 }

@@ -40,7 +40,7 @@ export async function countKeys(ranges, signal) {
   return total(await measure('counts', ranges, signal)).keys;
 }
 
-/** The size of each entry of a list, as far as the user may read it. */
+/** The size of each entry of a list, counting only the keys that the user may read. */
 export async function sizesOf(entries, signal) {
   const permitted = await readable();
   const parts = entries.map(({key, folder}) => clip(permitted, folder ? prefixRange(key) : keyRange(key)));

@@ -41,7 +41,10 @@ async function page(bounds, limit, signal) {
   }
 }
 
-/** The offset at which the names in a folder may end. A leading separator is part of the first name, as in `/registry/`. */
+/**
+ * The offset in a key at which the search for the next separator begins. A leading separator is part of the first name,
+ * as in `/registry/`.
+ */
 export function nameOffset(folder) {
   return Math.max(folder.length, 1);
 }
@@ -123,7 +126,7 @@ export async function* snapshot(ranges, limit, signal) {
  * is the number of missing bytes.
  */
 export async function read(key, revision, {whole = false} = {}) {
-  // Sorting by value makes the store read the record, and only the record has the lease.
+  // Sort by value to make the store read the full record. Otherwise a keys-only response would lack the lease.
   const response = await range({key: toBase64(key), revision, keys_only: true, sort_target: 'VALUE'});
   if (!response.kvs) {
     return null;
@@ -133,9 +136,9 @@ export async function read(key, revision, {whole = false} = {}) {
   return {key, created: kv.create_revision, changed: kv.mod_revision, version: kv.version, lease: kv.lease ?? '0', ...part};
 }
 
-/** A key that `read` has returned, with its whole value. */
+/** Takes a key that `read` has returned, and returns it with its whole value. */
 export async function completed(kv) {
-  // If the revision of the last change has been compacted, that version is the current one.
+  // If the revision of the key's last change has been compacted, that version can only still exist as the current one.
   const whole = kv.rest === 0 ? kv : await read(kv.key, kv.changed, {whole: true}).catch((error) => {
     if (!error.compacted) {
       throw error;

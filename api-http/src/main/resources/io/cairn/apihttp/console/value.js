@@ -1,4 +1,4 @@
-// The forms in which a value can be shown.
+// The formats in which a value can be shown.
 
 import {el} from './page.js';
 import {asText, hex} from './bytes.js';
@@ -9,7 +9,7 @@ import {layOut as layOutXml} from './xml.js';
 const TEXT_AT_ONCE = 20000;
 const LINES_COMPARED_MAX = 2000;
 
-/** Longer values are shown unformatted, because formatting would stall the page. */
+/** Larger values are shown unformatted, because formatting would stall the page. */
 const FORMATTED_MAX = 500000;
 const HEX_MAX = 65536;
 

@@ -37,7 +37,10 @@ final class ClientLoad {
     this.halvedNanos = nowNanos;
   }
 
-  /** Clients with a lower rank are served sooner. The host's counter is the most significant. */
+  /**
+   * Returns the rank of a client. Clients with a lower rank are served sooner. The host's counter
+   * has the greatest weight.
+   */
   long rank(Client client) {
     return ((long) counters[client.host] << 32)
         + counters[client.connection]

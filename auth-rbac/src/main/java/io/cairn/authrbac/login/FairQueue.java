@@ -86,8 +86,8 @@ final class FairQueue<V> {
     List<Waiter<V>> ended;
     List<Waiter<V>> evicted = new ArrayList<>();
     synchronized (this) {
-      // A cancelled call is no longer charged for its request, but its waiter still holds that
-      // memory.
+      // Remove the waiters of cancelled calls periodically. Such a call is no longer charged for
+      // its request, but its waiter still holds that memory.
       ended = time.nanos() - sweptNanos >= SWEEP_NANOS ? sweep() : List.of();
       Run<V> run = runs.computeIfAbsent(job.id, _ -> new Run<>(job));
       Waiter<V> waiter = new Waiter<>(run, caller.call(), client, WAITER_BYTES + job.bytes, result);
@@ -173,7 +173,10 @@ final class FairQueue<V> {
     return next;
   }
 
-  /** The waiter to evict. Each KiB weighs as much as an attempt; ties evict the newest. */
+  /**
+   * The index of the waiter to evict. Each KiB of a waiter's memory counts like one attempt. In a
+   * tie, the newest waiter is evicted.
+   */
   private int indexOfHeaviest() {
     int heaviest = 0;
     long greatest = -1;

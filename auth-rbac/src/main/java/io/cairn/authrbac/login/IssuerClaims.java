@@ -91,7 +91,7 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
         .filter(role -> role.equals("root") || users.hasRole(role))
         .distinct()
         .sorted()
-        // Intern the role names. User records do the same, so the cache stores no copies.
+        // Intern the role names. User records do the same, so the cache shares their strings.
         .map(String::intern)
         .toList();
   }

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes and checks passwords with bcrypt, which is slow on purpose, on a separate lane.
  *
- * <p>Logins with the same name and password share one check while it waits, and for a minute after
- * it has succeeded. A thousand clients of one application that log in at once cost one check.
+ * <p>Logins with the same name and password share one check while that check is queued, and reuse a successful check for a minute. If a thousand clients of one application log in at once, only one check runs.
  */
 @Singleton
 @ThreadSafe

@@ -34,13 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's simple tokens: 16 random letters, a dot, and the index of the log entry that issued the
- * token. Every member that has applied the entry accepts the token until it has been idle on that
- * member for too long.
+ * token. Every member that has applied the entry accepts the token until the token has been unused on that member for too long.
  *
  * <p>The entry holds a fingerprint of the letters, so a copy of the log does not reveal tokens.
  *
- * <p>When the tokens outgrow their memory, the users with the most tokens lose their least recently
- * used ones. A user who logs in for every request therefore does not log others out.
+ * <p>When the tokens outgrow their memory, the users with the most tokens lose their least recently used tokens. A user who logs in for every request therefore does not invalidate the tokens of other users.
  */
 @Singleton
 @ThreadSafe
@@ -63,8 +61,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     private final @Nullable List<String> roles;
     // Written by any thread that uses the token. It does not matter which concurrent write wins.
     private volatile long usedNanos;
-    // The cached letters of the token, which save a hash per request. Any thread may set them,
-    // always to the same value.
+    // The cached letters of the token, which avoid computing a hash for each request. Any thread
+    // may set them, always to the same value.
     private volatile byte @Nullable [] letters;
 
     private Token(ByteBuffer digest, UserRecord user, long nowNanos) {
@@ -76,7 +74,10 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
       this.usedNanos = nowNanos;
     }
 
-    /** The name is charged, because the token keeps it in memory after the user is deleted. */
+    /**
+     * The user name is included in the size, because the token keeps the name in memory after the
+     * user is deleted.
+     */
     private long bytes() {
       return (long) TOKEN_BYTES
           + user.length()
@@ -209,8 +210,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     }
     UserRecord user = users.findUser(token.user);
     if (token.roles != null && user == null) {
-      // Using this token does not extend its life, so it expires even if the plugin has deleted the
-      // account.
+      // Using a plugin account's token does not extend its life. The token therefore expires
+      // eventually, even if a client keeps using it after the plugin has deleted the account.
       return CompletableFuture.completedFuture(
           new Identity(token.user, users.revision(), token.roles));
     }

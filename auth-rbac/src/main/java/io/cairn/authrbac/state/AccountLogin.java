@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated login of an account that a login plugin has accepted.
  *
- * <p>The command is a login with an empty name, whose other field holds the fingerprint, the user
+ * <p>The command is a login with an empty name. Its second field holds the fingerprint, the user
  * and the roles. No user has an empty name, so a member that does not know this form refuses the
- * command. Its state stays equal to that of the others, because tokens are not part of the state.
+ * command. That member's state still equals that of the other members, because tokens are not part of the state.
  *
  * @param fingerprint identifies the token
  */

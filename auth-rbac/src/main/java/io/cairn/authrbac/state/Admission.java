@@ -61,8 +61,8 @@ final class Admission {
   }
 
   /**
-   * The memory that a command adds. The user and the role root are not charged, so that auth can
-   * always be enabled.
+   * The memory that a command adds. The user and the role root are not counted, so that
+   * authentication can always be enabled.
    */
   private static long growth(RbacState state, AuthRequest command) {
     return switch (command) {

@@ -17,7 +17,7 @@ public interface IssuedTokens {
   void clear();
 
   /**
-   * Signals that access control is enabled, so that the implementation can prepare for logins. Does
+   * Signals that authentication is enabled, so that the implementation can prepare for logins. Does
    * nothing by default.
    */
   default void expectLogins() {}

@@ -287,8 +287,8 @@ public final class RbacAccess implements AccessControl {
   }
 
   /**
-   * Every change except enabling access control raises the auth revision, which invalidates older
-   * credentials.
+   * Raises the auth revision, which invalidates older credentials. Every change does that, except
+   * enabling authentication.
    */
   private static RbacState withNextRevision(RbacState next, List<Mutation> batch) {
     long revision = next.revision() + 1;

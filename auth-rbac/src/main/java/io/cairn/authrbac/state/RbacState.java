@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
  * unchanged parts.
  *
  * @param bytes the memory that is charged for the users and roles
- * @param tokensSince the revision at which access control was last turned off or the state was
+ * @param tokensSince the revision at which authentication was last disabled or the state was
  *     loaded; it is local to this member
  */
 record RbacState(
@@ -102,7 +102,10 @@ record RbacState(
     };
   }
 
-  /** The roles of the user and of its credential; null if it has neither a record nor roles. */
+  /**
+   * The roles of the stored user plus the roles in the credential; null if the user is not stored
+   * and the credential has no roles.
+   */
   private @Nullable List<String> rolesOf(Identity identity) {
     User user = users.get(identity.user());
     if (identity.roles().isEmpty()) {
@@ -128,10 +131,10 @@ record RbacState(
 
   /**
    * Whether the roles together permit every key of {@code range}. If the range ends before it
-   * begins, its first key decides.
+   * begins, only its first key is checked.
    *
-   * <p>The roles are searched one by one. A union for each user would be faster for users with many
-   * roles, but its memory would be the product of users and permissions.
+   * <p>The roles are searched one by one. A precomputed union of ranges for each user would be faster for users with many
+   * roles, but its memory would grow with the number of users times the number of permissions.
    */
   private boolean covers(List<String> held, KeyRange range, boolean writes) {
     boolean isOneKey = range.isSingle() || range.isVoid();

@@ -93,7 +93,10 @@ final class Role {
     return isAt(positionOf(range), range);
   }
 
-  /** The role with {@code permission}, which replaces the first one for the same range. */
+  /**
+   * Returns this role with {@code permission} added. It replaces the first existing permission for
+   * the same range.
+   */
   Role with(Permission permission) {
     int at = positionOf(permission.range());
     return splice(at, isAt(at, permission.range()), RoleRecord.encodePermission(permission));

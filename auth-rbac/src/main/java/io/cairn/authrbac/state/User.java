@@ -29,7 +29,10 @@ record User(UserRecord stored, long passwordSince) {
     return bytesOfUser(stored.name()) + stored.roles().stream().mapToLong(User::bytesOfGrant).sum();
   }
 
-  /** Names of users and roles are charged twice, because rows and responses hold a copy. */
+  /**
+   * The memory of a user. Names of users and roles are counted twice, because rows and responses
+   * hold a copy.
+   */
   static long bytesOfUser(String name) {
     return USER_BYTES + 2L * Bytes.utf8(name).length();
   }

@@ -26,8 +26,7 @@ import java.util.List;
  * <p>Requests never wait for the log. Records are dropped when the disk is full or slower than the
  * requests. Dropped records are counted, logged, and reported in the next line that is written.
  *
- * <p>The queue is bounded in bytes. Each {@link Priority} may fill it only up to its own mark, so
- * the space above that mark stays free for more important records.
+ * <p>The queue is bounded in bytes. Each {@link Priority} may fill the queue only up to its own threshold, so the space above that threshold stays free for more important records.
  */
 @ThreadSafe
 public final class AuditLog implements MetricSource, AutoCloseable {
@@ -80,7 +79,7 @@ public final class AuditLog implements MetricSource, AutoCloseable {
   private long droppedSinceWarning;
   private long warnedMillis = -WARNING_PAUSE_MILLIS;
 
-  // Guarded by the output.
+  // Guarded by the lock of the output stream.
   private boolean torn;
 
   /** Writes to {@code output}, and closes it at the end. */
@@ -196,7 +195,10 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     }
   }
 
-  /** Writes the first of {@code records} with one call of the output, and returns their number. */
+  /**
+   * Writes the first few of {@code records} with one write to the output, and returns how many were
+   * written.
+   */
   private int writeSome(List<AuditRecord> records) throws IOException {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     Writer text = new OutputStreamWriter(lines, StandardCharsets.UTF_8);

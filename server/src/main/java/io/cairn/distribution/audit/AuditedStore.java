@@ -28,7 +28,7 @@ public final class AuditedStore implements StoreService {
   private final MaintenanceService maintenance;
   private final AuthService auth;
 
-  /** Records the calls of {@code store}; callers are identified as the store does it. */
+  /** Records the calls of {@code store}. Callers are identified in the same way as in the store. */
   public AuditedStore(
       StoreService store,
       AuditOptions options,

@@ -158,8 +158,8 @@ final class Recorder {
   /**
    * The user who makes a call.
    *
-   * @param name empty without a valid login, and while access control is off
-   * @param isAdministrator true for every caller while access control is off
+   * @param name empty without a valid login, and while authentication is disabled
+   * @param isAdministrator true for every caller while authentication is disabled
    */
   private record Actor(String name, boolean isAdministrator) {}
 

@@ -18,7 +18,7 @@ final class AuditLogOptions {
   private static final String WRITES = "audit-log-writes";
   private static final String READS = "audit-log-reads";
 
-  /** Stands for the empty prefix, which a list cannot hold. */
+  /** The option value for the empty prefix, because a list option cannot hold an empty string. */
   private static final String EVERY_KEY = "*";
 
   private final Configuration values;

@@ -57,7 +57,10 @@ final class CompactionOptions {
     return values.text(RETENTION).matches("[+-]?[0-9]+");
   }
 
-  /** A plain number times {@code unit}, or the nanoseconds of a duration; 0 if it is empty. */
+  /**
+   * Parses the retention. A plain number is multiplied by {@code unit}, a duration is converted to
+   * nanoseconds, and an empty value yields 0.
+   */
   private long retention(long unit) {
     String text = values.text(RETENTION);
     if (text.isEmpty()) {

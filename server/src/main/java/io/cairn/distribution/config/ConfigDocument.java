@@ -82,7 +82,7 @@ final class ConfigDocument {
     }
   }
 
-  /** Whether anything but empty documents follows, valid or not. */
+  /** Whether any further document that is not empty follows, even an invalid one. */
   private static boolean hasMore(Iterator<Node> documents) {
     try {
       while (documents.hasNext()) {
@@ -96,7 +96,10 @@ final class ConfigDocument {
     }
   }
 
-  /** Checks the top level, where {@code section} is empty, and the sections below it. */
+  /**
+   * Warns of repeated keys at the top level and in the sections below it. {@code section} is empty
+   * for the top level.
+   */
   private static void warnOfRepeatedKeys(Node node, String section, List<Notice> notices) {
     if (!(node instanceof MappingNode mapping)) {
       return;

@@ -25,7 +25,9 @@ public final class ConfigException extends RuntimeException {
     return new ConfigException(1, message);
   }
 
-  /** Converts this error for a source other than the command line. */
+  /**
+   * Converts this error to one with exit code 1, for values that do not come from the command line.
+   */
   ConfigException asInvalid() {
     return invalid(String.valueOf(getMessage()));
   }

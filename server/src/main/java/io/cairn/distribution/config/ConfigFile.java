@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads etcd's configuration file: YAML, and therefore JSON too.
  *
- * <p>Keys are the names of options, without regard to case; a null keeps the default, durations are
- * numbers of nanoseconds. Keys that are not known are ignored with a warning, as a member must
- * start with the file of another release; but a key that resembles a security setting is refused: a
- * mistyped {@code cert-file} must not leave the member unprotected.
+ * <p>Keys are the names of options, without regard to case; a null value keeps the default, and durations are numbers of nanoseconds. Unknown keys are ignored with a warning, because a member must be able to start with the file of another release. However, a key that resembles a security setting is refused, because a mistyped {@code cert-file} must not leave the member unprotected.
  */
 final class ConfigFile {
   /** Options that cannot be set in a file. */
@@ -187,8 +184,8 @@ final class ConfigFile {
   }
 
   /**
-   * Returns the option that a key in a security section was meant to set, although etcd ignores the
-   * key. Some guides use flag names there, or the retired {@code ca-file}.
+   * Returns the option that a key in a security section was probably meant to set. etcd ignores
+   * such keys. Some guides use flag names there, or the retired {@code ca-file}.
    */
   private @Nullable Option intendedBy(String key, Map<String, String> names) {
     String flag = RETIRED.contains(key) ? key.replace("ca-file", "trusted-ca-file") : key;
@@ -292,8 +289,8 @@ final class ConfigFile {
   }
 
   /**
-   * Formats a scalar. Whole numbers get no exponent, although templates write 8589934592 as
-   * 8.589934592e+09.
+   * Formats a scalar. A whole number is written without an exponent even if the file has one:
+   * templates write 8589934592 as 8.589934592e+09.
    */
   private static String scalar(@Nullable Object value) {
     return value instanceof Double number && Double.isFinite(number) && number == Math.rint(number)

@@ -35,23 +35,23 @@ final class ConfigResolver {
   /** The minimum memory budget. The launcher's minimum heap is half of it. */
   private static final long MEMORY_BYTES_MIN = 256L << 20;
 
-  /** The rate at which every request is sampled. */
+  /** The sampling rate, in samples per million, at which every request is traced. */
   private static final int SAMPLES_MAX = 1_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long REQUEST_WARNING_NANOS = 300_000_000;
 
   /**
-   * The minimum interval. In a configuration file, 60 means 60 nanoseconds, which would keep the
-   * server comparing constantly.
+   * The minimum interval between comparisons of the members' data. In a configuration file, 60
+   * means 60 nanoseconds, and the server would then compare constantly.
    */
   private static final long COMPARISON_NANOS_MIN = 1_000_000_000L;
 
   private static final long PROGRESS_INTERVAL_NANOS = 600_000_000_000L;
 
   /**
-   * The longest interval, about 24 days, because the kernel stores it as milliseconds in an {@code
-   * int}.
+   * The longest interval between watch progress notifications, about 24 days, because the kernel
+   * stores it as milliseconds in an {@code int}.
    */
   private static final long PROGRESS_INTERVAL_NANOS_MAX = Integer.MAX_VALUE * NANOS_PER_MILLI;
 

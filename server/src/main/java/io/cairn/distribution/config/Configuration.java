@@ -125,7 +125,10 @@ public final class Configuration implements Settings {
     return table.plugins();
   }
 
-  /** These values with the options of other plugins. New options have their defaults. */
+  /**
+   * Returns a configuration with the same values for other plugins. Options that only those plugins
+   * declare have their defaults.
+   */
   public Configuration forPlugins(Plugins others) {
     return new Configuration(new OptionTable(others), given, new ArrayList<>(), fromFile);
   }
@@ -227,7 +230,7 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Resolves options that are not used. As in etcd, an error in them does not prevent the start.
+   * Resolves options that have no effect in this configuration. As in etcd, an error in them does not prevent the start.
    *
    * @param why the reason that they are not used, for the warning
    * @return {@code fallback} if they are invalid
@@ -309,7 +312,10 @@ public final class Configuration implements Settings {
     return value.isEmpty() && option.type() == Option.Type.URLS ? option.defaultValue() : value;
   }
 
-  /** Returns the number, clamped to an {@code int}. This suits limits that are never reached. */
+  /**
+   * Returns the option's value, clamped to the range of an {@code int}. Clamping is harmless for
+   * limits, because such large values are never reached.
+   */
   public int count(String name) {
     return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
   }

@@ -48,7 +48,7 @@ final class DocumentLimits {
       for (Event event : new Parse(settings).parseString(text)) {
         if (event instanceof CollectionStartEvent start) {
           open.push(new Open(start.getAnchor(), size++));
-          // Until the collection ends, an alias of it would expand forever.
+          // Until the collection ends, an alias that refers to it would expand forever.
           start.getAnchor().ifPresent(anchor -> sizes.put(anchor, EXPANDED_SIZE_MAX));
         } else if (event instanceof CollectionEndEvent) {
           Open ended = open.pop();

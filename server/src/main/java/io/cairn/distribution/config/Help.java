@@ -44,7 +44,10 @@ public final class Help {
 
   private Help() {}
 
-  /** The versions. Installers parse the first four lines, which follow etcd's. */
+  /**
+   * The output of {@code --version}. Installers parse the first four lines, which have etcd's
+   * format.
+   */
   public static String version(Plugins plugins) {
     String arch = System.getProperty("os.arch");
     StringBuilder text = new StringBuilder();

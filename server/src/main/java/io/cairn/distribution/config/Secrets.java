@@ -34,7 +34,7 @@ final class Secrets {
   /** Returns the command line with secrets redacted. */
   List<String> withoutSecrets(List<String> arguments) {
     List<String> shown = new ArrayList<>();
-    String awaiting = ""; // The flag that the next argument belongs to, if it takes a value.
+    String awaiting = ""; // The flag whose value may be the next argument.
     for (String argument : arguments) {
       String value = shown(awaiting, argument);
       boolean isFlag = argument.startsWith("-") && value.equals(argument);

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Parses URL lists as etcd does: comma-separated and without paths. The result is sorted and has no
- * duplicates.
+ * Parses URL lists as etcd does: URLs are separated by commas and have no paths. The result is
+ * sorted and has no duplicates.
  */
 final class UrlList {
   /** The operating system's limit for the path of a Unix socket. */
@@ -88,7 +88,7 @@ final class UrlList {
     return new InetSocketAddress(host, port(authority));
   }
 
-  /** Whether the URL tells others where to connect. */
+  /** Whether the URL has a host to which others can connect. */
   static boolean hasHost(String url) {
     return !scheme(url).startsWith("http") || !host(url).isEmpty();
   }

@@ -78,7 +78,7 @@ final class EngineMetrics implements MetricSource {
       commits.record(time.nanos() - begun);
     }
 
-    /** Counted as part of a commit, because etcd makes each commit durable. */
+    /** A barrier is counted as part of a commit, because etcd makes each commit durable. */
     @Override
     public void barrier() {
       long begun = time.nanos();

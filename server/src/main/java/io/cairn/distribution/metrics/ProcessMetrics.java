@@ -58,7 +58,7 @@ final class ProcessMetrics implements MetricSource {
     sink.gauge("process_virtual_memory_bytes", "Address space that the process has mapped.")
         .add(number(fields, VIRTUAL_BYTES));
     sink.gauge("process_virtual_memory_max_bytes", "The limit on the address space of the process.")
-        .add(-1); // Prometheus' library reports no limit as -1.
+        .add(-1); // Prometheus' library uses -1 for "unlimited".
     sink.gauge("process_start_time_seconds", "When the process started, in Unix time.")
         .add(bootSeconds() + number(fields, START_TICKS) / TICKS_PER_SECOND);
     long open;

@@ -76,7 +76,7 @@ public final class ServerMetrics implements AutoCloseable {
 
   /**
    * Publishes through {@code telemetry} until {@link #close}. Call it after all parts have been
-   * added. A repeated call does nothing, because values would count twice.
+   * added. A repeated call does nothing, so that values are not counted twice.
    */
   public synchronized void publish(OpenTelemetry telemetry) {
     if (published.stream().noneMatch(each -> each.isFor(telemetry))) {

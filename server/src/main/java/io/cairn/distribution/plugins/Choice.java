@@ -3,7 +3,7 @@ package io.cairn.distribution.plugins;
 
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 
-/** The kinds of plugins of which an option chooses one. */
+/** The kinds of plugins for which an option selects one implementation. */
 public enum Choice {
   /** The storage backend. */
   BACKEND("backend", Kind.STORAGE, "storage backend"),

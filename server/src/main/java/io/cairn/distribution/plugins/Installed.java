@@ -85,8 +85,9 @@ public record Installed(
   }
 
   /**
-   * The jar of a class, or null. This locates a resource: for a class from the ahead-of-time cache,
-   * the code source is where the jar was when the cache was built.
+   * The jar of a class, or null. The jar is found through a resource lookup, not through the code
+   * source. For a class from the ahead-of-time cache, the code source names the jar's location at
+   * build time.
    */
   static @Nullable Path jarOf(Class<?> type) {
     String url =

@@ -11,7 +11,7 @@ public final class JsseSettings {
   /** Must be called before the first use of TLS. Properties that the operator has set are kept. */
   public static void apply() {
     // Disable SNI, because the JDK refuses a server name with an underscore. A member has only one
-    // certificate and does not need the name.
+    // certificate, so it does not need the name to choose one.
     setUnlessSet("jdk.tls.server.disableExtensions", "server_name");
     // By default the JDK refuses chains of more than 8 client or 10 server certificates. The limit
     // of 32 KiB per handshake message still bounds memory use.

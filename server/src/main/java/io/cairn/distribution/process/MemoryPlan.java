@@ -13,10 +13,9 @@ import io.cairn.kernel.options.KernelOptions;
  * @param unflushedBytes how much published state may wait for the engine
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the bytes of proposals that may wait for the log or for applying; beyond that
- *     proposals are refused. Each takes twice its bytes: the request that it was built from stays
- *     in memory with it. Large requests wait before they are proposed, and take at most the same
+ *     proposals are refused. Each proposal takes twice its size, because its request also stays in memory. Large requests wait before they are proposed, and take at most the same
  *     amount
- * @param waitingProposals the limit on their number, which matters for small ones: each client call
+ * @param waitingProposals the limit on the number of waiting proposals, which matters for small proposals: each client call
  *     takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network
  *     buffers. The value cache shrinks to provide this memory
@@ -86,7 +85,7 @@ public record MemoryPlan(
   /**
    * The plan for a storage engine that keeps its data on the heap. Caches and clients get less.
    * Writes are refused once the data fills a third of the heap, because a full heap terminates the
-   * process, and a value just over 1 MiB occupies a whole 2 MiB region.
+   * process, and a value just over 1 MiB occupies a whole 2 MiB heap region.
    */
   public static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);

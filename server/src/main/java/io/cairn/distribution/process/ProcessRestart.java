@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Replaces this process by a new run of its command line, with execv(3). For the data directory
- * that is a crash followed by a start. A supervisor sees nothing, because the process id stays.
+ * that is a crash followed by a start. A supervisor sees nothing, because the process id does not
+ * change.
  */
 public final class ProcessRestart {
   private static final Path SELF = Path.of("/proc/self");

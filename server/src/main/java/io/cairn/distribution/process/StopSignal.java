@@ -57,7 +57,10 @@ public final class StopSignal {
     return received;
   }
 
-  /** Terminates the process by the signal that it has received. For PID 1 this has no effect. */
+  /**
+   * Terminates the process by raising the signal that it has received. This has no effect if the
+   * process is PID 1.
+   */
   public void raise() {
     int signal = received.join();
     restoreDefault(signal);

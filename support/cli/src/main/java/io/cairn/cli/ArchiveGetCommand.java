@@ -18,7 +18,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * {@code cairnutl archive get}: prints keys as they were, in the formats of {@code etcdctl get}.
+ * {@code cairnutl archive get}: prints keys as they were at an earlier time or revision, in the
+ * formats of {@code etcdctl get}.
  */
 final class ArchiveGetCommand implements Cairnutl.Command {
   private static final OpenArchive.Selectors AT = new OpenArchive.Selectors("--at", "--rev");

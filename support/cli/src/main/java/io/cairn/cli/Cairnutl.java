@@ -34,7 +34,8 @@ public final class Cairnutl {
   private final Terminal terminal;
 
   /**
-   * The tool of a distribution with {@code backends}, which creates clusters with {@code founding}.
+   * Creates the tool for a distribution. It uses the storage backends in {@code backends}, and
+   * creates clusters with {@code founding}.
    */
   public Cairnutl(BackendSource backends, ClusterFounding founding, Terminal terminal) {
     this.backends = backends;

@@ -114,7 +114,10 @@ final class RestoredMember {
             text(BACKEND, "BACKEND", "The storage backend; by default, the server's default."));
   }
 
-  /** Requires that {@code engine}, which is stored in {@code place}, returns {@code content}. */
+  /**
+   * Checks that reading {@code engine} yields exactly {@code content}. Errors name {@code place} as
+   * the engine's location.
+   */
   static void compare(
       StorageEngine engine, Restoration.Content content, String place, ProgressLine progress) {
     ProgressLine.Step comparing = progress.rows("comparing", content.rows());

@@ -68,7 +68,10 @@ final class ScratchEngine implements AutoCloseable {
                 RestoredMember.BACKEND, "BACKEND", "The storage backend of the temporary copy."));
   }
 
-  /** Writes {@code state} to the engine, compares what it returns, and opens a view of it. */
+  /**
+   * Writes {@code state} to the engine, verifies it by reading it back, and opens a view of the
+   * engine.
+   */
   StorageView fill(ArchivedState state, OpenArchive archive) throws IOException {
     FileDisk disk = new FileDisk(directory);
     disk.createDirectories("engine");

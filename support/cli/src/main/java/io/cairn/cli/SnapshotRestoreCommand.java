@@ -116,7 +116,7 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
     });
   }
 
-  /** Runs a step whose progress is the part of {@code file} that it has read. */
+  /** Runs a step that reads {@code file}, and reports the bytes read as its progress. */
   private static <T> T reading(
       BackupFile file, ProgressLine progress, String name, Reading<T> reading) throws IOException {
     ProgressLine.Step step = progress.bytes(name, file.size());

@@ -6,8 +6,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * {@code cairnutl version}: prints the version of etcdutl that this tool stands for, and the Cairn
- * version.
+ * {@code cairnutl version}: prints the version of etcdutl that this tool is compatible with, and
+ * the Cairn version.
  */
 final class VersionCommand implements Cairnutl.Command {
   private VersionCommand() {}

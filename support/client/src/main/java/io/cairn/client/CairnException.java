@@ -34,7 +34,7 @@ public final class CairnException extends RuntimeException {
   static CairnException of(String action, Throwable failure, boolean isWrite) {
     return switch (unwrap(failure)) {
       case StoreException refusal -> refused(action, refusal, isWrite);
-      // A contender is refused only if its key is gone.
+      // A request for a lock or a leadership is refused only if its key no longer exists.
       case CoordinationException _ -> leaseLost(action);
       case Throwable other -> {
         var internal =

@@ -85,7 +85,8 @@ final class ChangeFeed {
       open = store.watch().open(Caller.LOCAL, wakes::release);
       stream = open;
       KeyRange range = keys.range();
-      // Progress notifications keep the resume revision of idle keys ahead of compactions.
+      // Progress notifications advance the resume revision while the keys are idle, so that
+      // compaction does not overtake it.
       open.create(
           new WatchRequest(
               range.key(), range.end(), nextRevision, true, false, false, true, 0, false));
@@ -106,7 +107,7 @@ final class ChangeFeed {
                   run,
                   (deletion, kv, previous) -> changes.add(Change.decode(deletion, kv, previous)));
             }
-            // The header may be ahead of the events while the watch catches up.
+            // The revision in the header may be ahead of the events while the watch catches up.
             yield changes.isEmpty() ? nextRevision : changes.getLast().revision() + 1;
           }
           case WatchMessage.Refused refused -> throw new StoreException(refused.reason());

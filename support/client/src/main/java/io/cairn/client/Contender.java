@@ -26,7 +26,10 @@ final class Contender {
   private final Duration ttl;
   private final Request request;
 
-  /** Enters the queue with a lease, and waits until it is first or {@code wait} ends. */
+  /**
+   * Joins the wait queue with a lease. The result completes when this contender is first in the
+   * queue, or when {@code wait} ends.
+   */
   private interface Request {
     CompletionStage<Locks.Held> send(Call wait, long lease);
   }
@@ -61,8 +64,8 @@ final class Contender {
   }
 
   /**
-   * Encodes a name. The empty name is rejected, because it would make every key below "/" a
-   * contender.
+   * Encodes a name. The empty name is rejected, because every key with the prefix "/" would then
+   * count as a contender.
    */
   static Bytes encodeName(String name) {
     if (name.isEmpty()) {

@@ -34,7 +34,7 @@ public final class Leadership implements AutoCloseable {
     return lock.isHeld();
   }
 
-  /** The condition that this term lasts at the moment when a transaction commits. */
+  /** The condition that this leadership is still held when a transaction commits. */
   public Condition isStillHeld() {
     return lock.isStillHeld();
   }

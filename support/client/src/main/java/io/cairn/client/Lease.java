@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>A virtual thread renews the lease after each third of its TTL. The lease is lost if the store
  * no longer has it, or if no renewal is confirmed for a whole TTL. That time is counted from the
- * moment a renewal is sent, so the holder gives the lease up before the store lets it expire.
+ * moment a renewal is sent, so the holder considers the lease lost before it expires in the store.
  */
 @ThreadSafe
 public final class Lease implements AutoCloseable {

@@ -27,7 +27,8 @@ public final class Lock implements AutoCloseable {
   }
 
   /**
-   * Takes over {@code lease}, and gives it up if the key created at {@code revision} is deleted.
+   * Takes ownership of {@code lease}, and gives the lease up if the key created at {@code revision}
+   * is deleted.
    */
   static Lock monitored(Session session, Lease lease, Key key, long revision) {
     Mirror monitor =

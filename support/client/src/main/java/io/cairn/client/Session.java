@@ -27,7 +27,10 @@ final class Session {
   /** Runs each task on a new virtual thread. */
   static final Executor THREADS = task -> Thread.ofVirtual().name("cairn-client").start(task);
 
-  /** A leader change fails the reads in flight, and the next attempt waits for the new leader. */
+  /**
+   * Reads are retried, because a leader change fails the reads in flight. The next attempt waits
+   * for the new leader.
+   */
   private static final int READ_ATTEMPTS = 3;
 
   private final StoreService store;
@@ -163,7 +166,10 @@ final class Session {
     }
   }
 
-  /** Ends {@code resource} with the client; throws if the client is already closed. */
+  /**
+   * Registers {@code resource} to be ended when the client is closed. Throws if the client is
+   * already closed.
+   */
   void register(Resource resource, Supplier<String> action) {
     resources.add(resource);
     if (closed) {

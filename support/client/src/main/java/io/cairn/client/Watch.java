@@ -35,7 +35,7 @@ public final class Watch implements AutoCloseable {
   /** The revision up to which all changes have been delivered. Guarded by {@link #feed}. */
   private long delivered;
 
-  /** The changes of whole revisions, which are complete up to {@code revision}. */
+  /** The changes of whole revisions. No change up to {@code revision} is missing. */
   record Batch(List<Change> changes, long revision) {}
 
   /** The receiver of a watch's batches. */
@@ -154,7 +154,8 @@ public final class Watch implements AutoCloseable {
         }
       }
     } catch (CairnException e) {
-      // Closing the client fails the requests of a listener, which is not a failure of the watch.
+      // Closing the client makes the requests of a listener fail. That does not count as a failure
+      // of the watch.
       if (!session.isClosed()) {
         throw e;
       }

@@ -119,7 +119,9 @@ public final class DirectoryStore implements ObjectStore {
   @Override
   public void close() {}
 
-  /** Visits the files below {@code directory}. Returns false once the visitor has declined. */
+  /**
+   * Visits the files below {@code directory}. Returns false once the visitor has returned false.
+   */
   private boolean visit(String directory, String after, Predicate<String> visitor)
       throws IOException {
     String done = "";

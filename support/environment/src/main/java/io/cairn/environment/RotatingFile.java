@@ -145,7 +145,8 @@ public final class RotatingFile extends OutputStream {
 
   /**
    * Starts a new file. If the old one is missing, it was removed or the last rotation stopped
-   * halfway. A new file is still needed, or writes would be lost and would still take up space.
+   * halfway. A new file is needed in that case too, because writes to a removed file are lost but
+   * still take up disk space.
    */
   private OutputStream renameToBackup(Path backup) throws IOException {
     if (Files.exists(file)) {

@@ -20,9 +20,9 @@ final class ThreadLane implements Lane {
   private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  // Written by the lane's thread around parking, read by submitting threads. The thread sets it and
-  // then checks the queue once more; submitters add to the queue and then check it: at least one of
-  // the two sees the other.
+  // Written by the lane's thread around parking, read by submitting threads. The lane's thread sets
+  // this flag and then checks the queue once more. A submitter adds to the queue and then checks
+  // this flag. So at least one of them sees the other's write.
   private volatile boolean parked;
 
   // Written once by stop(), read by the lane's thread when its queue is empty.

@@ -80,8 +80,8 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   /** A task that can be cancelled until it begins. */
   private static final class DelayedTask implements Runnable, Cancellable {
     private final Runnable task;
-    // Written by the cancelling thread, read by the lane: a task that misses a late cancellation
-    // had begun, which X4 allows.
+    // Written by the cancelling thread, read by the lane. A task misses a cancellation only if it
+    // has already begun, which X4 allows.
     private volatile boolean cancelled;
     // The timer's own task, so that it can be cancelled. It is set before this task is returned to
     // the caller.

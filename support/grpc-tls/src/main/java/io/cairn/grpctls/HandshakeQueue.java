@@ -19,8 +19,8 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;
 
   /**
-   * The maximum queueing time: half of the shortest connect timeout of common clients, such as
-   * etcdctl.
+   * The queueing time after which the newest step runs first. It is half of the shortest connect
+   * timeout of common clients, such as etcdctl.
    */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

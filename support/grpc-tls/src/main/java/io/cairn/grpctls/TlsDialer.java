@@ -24,8 +24,7 @@ public final class TlsDialer implements TlsHandshake.Outcome {
   }
 
   /**
-   * A handler for a channel that is connected to {@code host}, which {@code next} replaces after
-   * the handshake.
+   * Returns a handler for a channel that is connected to {@code host}. After the handshake, {@code next} replaces that handler.
    *
    * @param whenFailed gets the reason if the handshake fails; the channel is closed then
    */

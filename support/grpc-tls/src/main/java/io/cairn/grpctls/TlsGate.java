@@ -64,7 +64,8 @@ public final class TlsGate {
   }
 
   /**
-   * A handler for one accepted connection, which {@code next} replaces after a successful check.
+   * Returns a handler for one accepted connection. After a successful check, {@code next} replaces
+   * that handler.
    */
   public ChannelHandler before(ChannelHandler next, Security security) {
     return before(next, security, MemoryAccount.UNLIMITED);
@@ -113,7 +114,10 @@ public final class TlsGate {
     return first.getUnsignedByte(first.readerIndex()) == HANDSHAKE_RECORD;
   }
 
-  /** Accepts plain text, in which gRPC may send first, but logs an attempt to use TLS. */
+  /**
+   * Accepts plain text, and logs an attempt to use TLS. It does not wait for the first byte,
+   * because a gRPC server may send first.
+   */
   private final class PlainOnly extends ChannelInboundHandlerAdapter {
     private final ChannelHandler next;
 

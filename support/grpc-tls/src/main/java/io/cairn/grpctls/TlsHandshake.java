@@ -17,7 +17,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   static final long SECONDS_MAX = 10;
 
   /**
-   * The limit that includes this member's own time, which {@link HandshakeSteps} does not count.
+   * The limit on the whole handshake. It includes this member's own processing time, which {@link
+   * HandshakeSteps} does not count.
    */
   private static final long TOTAL_SECONDS_MAX = 60;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * TLS beneath gRPC on Netty's connections, shared by the listener for clients and the network
+ * TLS for gRPC connections on Netty, shared by the listener for clients and the network
  * between members.
  *
  * <p>A {@code TlsGate} precedes gRPC on accepted connections and a {@code TlsDialer} on outgoing

@@ -13,7 +13,7 @@ public sealed interface Endpoint {
    */
   void failed(Throwable failure);
 
-  /** Called when the connection has closed. Its streams are closed next. */
+  /** Called when the connection has closed. Its streams are closed after this call. */
   void closed(String reason);
 
   /** Serves requests. */

@@ -50,8 +50,8 @@ final class FrameReader {
   private static final int PRIORITY_BYTES = 5;
 
   /**
-   * Headers slightly above their limit fail only their stream. Above this size, the connection is
-   * closed.
+   * The size of a header block above which the connection is closed. Headers that exceed their
+   * limit only slightly fail just their own stream.
    */
   private static final int BLOCK_BYTES_MAX = 2 * HpackDecoder.LIST_BYTES_MAX;
 

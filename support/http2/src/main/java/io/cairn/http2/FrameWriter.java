@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the frames of a connection in sequence. All responses of one turn of the event loop share
  * one buffer and one system call.
  *
- * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. Other frames respond to frames of
- * the peer, so reading pauses while more than {@link #UNSENT_BYTES_MAX} bytes are unsent. All
+ * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. All other frames are responses to frames of the peer. To bound them, reading pauses while more than {@link #UNSENT_BYTES_MAX} bytes are unsent. All
  * buffers are charged to the connection.
  */
 @OnLane("event loop of the connection")
@@ -64,8 +63,8 @@ final class FrameWriter {
   }
 
   /**
-   * Called when the peer has limited its header table, which the next block must confirm (RFC 7541,
-   * 4.2).
+   * Called when the peer has limited its header table, which the next header block must confirm
+   * (RFC 7541, 4.2).
    */
   void tableSizeChanged() {
     owesTableSize = true;

@@ -30,8 +30,8 @@ public final class Http2Stream {
     void writable();
 
     /**
-     * Called when the stream has ended, and no call follows. {@code isComplete} is true if its
-     * trailers were written.
+     * Called when the stream has ended, and no other method is called afterwards. {@code
+     * isComplete} is true if its trailers were written.
      */
     void closed(boolean isComplete);
   }
@@ -53,7 +53,10 @@ public final class Http2Stream {
   /** The memory for the objects of a stream and its call, without headers and messages. */
   private static final int STREAM_BYTES = 512;
 
-  /** The most queued data that is charged. The server reserves memory for longer responses. */
+  /**
+   * The maximum memory charge for queued data. For larger responses, the server makes a separate
+   * reservation.
+   */
   private static final int QUEUE_CHARGE_MAX = 64 << 10;
 
   private final Http2Connection connection;

@@ -33,7 +33,7 @@ final class SendScheduler {
     return window;
   }
 
-  /** The bytes that the peer allows on each stream, in addition to its window updates. */
+  /** The peer's initial window for each stream, in bytes. Window updates add to it. */
   int initialStreamWindow() {
     return initialStreamWindow;
   }

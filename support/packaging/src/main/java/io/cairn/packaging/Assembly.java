@@ -14,8 +14,7 @@ import java.util.function.Consumer;
  * Builds the directory {@code cairn} of a distribution, and its archive.
  *
  * <p>One file lists the inputs of the Java runtime, and another lists the inputs of everything
- * else. Each file is written last, and the work is skipped while the file is up to date. The jars
- * are never rewritten without the start-up cache, because the JVM accepts the cache only for jars
+ * else. Each list is written after its work is complete, and that work is skipped while the list is up to date. Whenever the jars are rewritten, the start-up cache is rebuilt too, because the JVM accepts the cache only for jars
  * of the same size and modification time.
  */
 final class Assembly {

@@ -12,7 +12,7 @@ import java.util.Map;
 final class StartupCache {
   private static final String FILE = "cairn.aot";
 
-  /** The training run begins a line with this text to have it shown in the build's log. */
+  /** The prefix of the training run's output lines that are to be shown in the build's log. */
   private static final String WARNING = "training: ";
 
   /**

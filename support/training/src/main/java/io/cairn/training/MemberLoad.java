@@ -36,7 +36,7 @@ final class MemberLoad {
   private static final int MIXED = 16_000;
   private static final int KEYS = 20_000;
 
-  /** The number of stored keys, which makes recovery run long enough to be JIT-compiled. */
+  /** The number of stored keys. It is large enough that the recovery code gets JIT-compiled. */
   private static final int STORED_KEYS = 80_000;
 
   private static final int KEYS_PER_TXN = 128;

@@ -14,7 +14,10 @@ final class Requests {
 
   private Requests() {}
 
-  /** One of {@code keys} keys of eight digits; consecutive numbers give distant keys. */
+  /**
+   * Returns one of {@code keys} eight-digit keys. Consecutive values of {@code number} give keys
+   * that are far apart.
+   */
   static ByteString key(int number, int keys) {
     return ByteString.copyFromUtf8(Long.toString(100_000_000 + number * 7919L % keys).substring(1));
   }

@@ -61,7 +61,7 @@ public final class Training {
     if (!training.has(Kind.CONSENSUS, "raft") && !training.canStart()) {
       System.exit(0);
     }
-    // Main first prepares the process as it does for a server, so that this is recorded as well.
+    // Run through Main, so that its preparation of the process is recorded as well.
     Main.run(
         training.options,
         (_, _) -> {
@@ -120,7 +120,7 @@ public final class Training {
     }
   }
 
-  /** Covers replication, read rounds and forwarding, over mutual TLS as most clusters run. */
+  /** Covers replication, read rounds and forwarding, over mutual TLS, which most clusters use. */
   private void runCluster(ClientProcess client) throws Exception {
     boolean tls = has(Kind.TLS, "tls");
     if (tls) {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The received data of a stream, starting at the prefix of a message. It stays outside the heap
- * until a message is taken. The owner bounds it by the window that it grants.
+ * until a message is taken. The owner of the buffer limits its size through the flow-control
+ * window.
  */
 @OnLane("event loop of the connection")
 public final class MessageBuffer {
