@@ -136,8 +136,8 @@ function alarms({own, members}) {
 function down(member, state) {
   const spare = majority(state) === null || member.learner ? null : runningVoters(state) - majority(state);
   if (spare !== null && spare < 0 && leadership(state)) {
-    // Report nothing here. The problem "majority lost" already names this member, and a member cannot be removed
-    // without a majority.
+    // Report nothing here. The problem "majority lost" already names this member, and a member
+    // cannot be removed without a majority.
     return [];
   }
   return {

@@ -1,4 +1,5 @@
-// Formats JSON. Unlike `JSON.stringify`, this module keeps numbers, escapes and duplicate names as they were written.
+// Formats JSON. Unlike `JSON.stringify`, this module keeps numbers, escapes and duplicate names as
+// they were written.
 
 /** JSON that is nested deeper is shown unformatted. */
 const DEPTH_MAX = 200;

@@ -131,8 +131,8 @@ function outline(message, names, indent) {
     if (MAPS.has(name) && inner) {
       return [`${indent}${name}.${asText(first(inner, 1))}: ${readable(first(inner, 2), indent)}`];
     }
-    // A short string may also parse as a protobuf message. A real message differs in that it contains unprintable
-    // bytes.
+    // A short string may also parse as a protobuf message. A real message differs in that it
+    // contains unprintable bytes.
     const text = asText(value);
     if (text !== null && (!inner?.length || /^[\x20-\x7e]*$/.test(text))) {
       return [line + readable(value, indent)];

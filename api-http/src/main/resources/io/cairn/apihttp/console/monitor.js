@@ -64,7 +64,8 @@ async function poll() {
   const peers = members.find(({self}) => self)?.metrics?.peers;
   for (const member of members) {
     member.connected = peers?.get(hexId(member.id));
-    // The browser may be unable to reach a healthy member, for example if it connects through a port forward.
+    // The browser may be unable to reach a healthy member, for example if it connects through a
+    // port forward.
     member.down = !member.responds && (!member.connected || reachedAt.has(member.id));
   }
   record(members, own);

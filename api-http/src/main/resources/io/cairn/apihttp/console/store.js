@@ -126,7 +126,8 @@ export async function* snapshot(ranges, limit, signal) {
  * is the number of missing bytes.
  */
 export async function read(key, revision, {whole = false} = {}) {
-  // Sort by value to make the store read the full record. Otherwise a keys-only response would lack the lease.
+  // Sort by value to make the store read the full record. Otherwise a keys-only response would lack
+  // the lease.
   const response = await range({key: toBase64(key), revision, keys_only: true, sort_target: 'VALUE'});
   if (!response.kvs) {
     return null;
@@ -138,7 +139,8 @@ export async function read(key, revision, {whole = false} = {}) {
 
 /** Takes a key that `read` has returned, and returns it with its whole value. */
 export async function completed(kv) {
-  // If the revision of the key's last change has been compacted, that version can only still exist as the current one.
+  // If the revision of the key's last change has been compacted, that version can only still exist
+  // as the current one.
   const whole = kv.rest === 0 ? kv : await read(kv.key, kv.changed, {whole: true}).catch((error) => {
     if (!error.compacted) {
       throw error;
