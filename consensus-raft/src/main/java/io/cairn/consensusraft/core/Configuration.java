@@ -26,7 +26,7 @@ public final class Configuration {
    *
    * @param id its id, not 0
    * @param learner whether it replicates the log without voting
-   * @param incarnation the number of its data directory that the cluster has bound it to, or 0
+   * @param incarnation the ID of the data directory to which the cluster has bound the member, or 0
    *     while unbound; messages of another incarnation are ignored
    */
   public record Member(long id, boolean learner, long incarnation) {}

@@ -24,16 +24,19 @@ final class CoreState {
 
   long commit;
 
-  /** The last entry that was given to the state machine. */
+  /** The index of the last entry that was passed to the state machine. */
   long handedOut;
 
   /** The last entry that the state machine has applied. */
   long applied;
 
-  /** The weight of the entries after {@code applied}, up to {@code handedOut}. */
+  /** The size in bytes of the entries after {@code applied}, up to {@code handedOut}. */
   long applyingBytes;
 
-  /** The weight of the entries that were handed out and are not durable here yet. */
+  /**
+   * The size in bytes of the entries that were passed to the state machine but are not yet durable
+   * on this member.
+   */
   long unloggedBytes;
 
   /** See {@link Input.UnloggedLimit}. */
@@ -42,7 +45,9 @@ final class CoreState {
   /** Whether the content of stored entries is being read back, to be applied. */
   boolean readsBack;
 
-  /** The last index up to which this member's log is known to equal that of this term's leader. */
+  /**
+   * The last index up to which this member's log is known to match the log of the current leader.
+   */
   long verified;
 
   /** The last index that this member has acknowledged to this term's leader. */
@@ -140,7 +145,7 @@ final class CoreState {
     role = new Role.Follower();
     learnLeader(0);
     if (led) {
-      resetTimer(); // A leader uses the timer for its quorum check.
+      resetTimer(); // A leader was using the timer for its quorum check.
     }
   }
 

@@ -5,13 +5,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tracks which entries are durable on this member's disk, and which of them a restart will know to
- * be committed.
+ * Tracks which entries are durable on this member's disk, and which of them are recorded there as
+ * committed.
  *
  * <p>Persists are numbered by tokens and complete in order. When the log is truncated while
- * persists are in flight, the entries that they write after the truncation point are void. The
- * completion of those persists must not count for the replacement entries, which belong to a later
- * token.
+ * persists are in flight, the entries that those persists write after the truncation point are
+ * invalid. The completion of those persists must not count for the replacement entries, which
+ * belong to a later token.
  */
 final class Durability {
 
@@ -67,7 +67,7 @@ final class Durability {
     return durable;
   }
 
-  /** Whether a restart will know that the entry at {@code index} is committed. */
+  /** Whether the log durably records that the entry at {@code index} is committed. */
   boolean isCommitRecorded(long index) {
     return index <= commit;
   }

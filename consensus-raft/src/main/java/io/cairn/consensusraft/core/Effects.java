@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param reads read requests that may be answered
  * @param dropped proposals and reads that were abandoned, with the reason
  * @param role the role of this member after the step
- * @param pages entries to read back from the log, which have no content in memory
+ * @param pages requests to read entries from the log, because their content is not in memory
  * @param snapshots members that need a snapshot
  */
 public record Effects(
@@ -33,7 +33,8 @@ public record Effects(
    * @param token returned as {@link Input.Persisted}
    * @param hardState the state as of this step
    * @param snapshot the snapshot that replaces the whole log, or null
-   * @param truncateFrom entries from this index on that were persisted earlier are void; 0 for none
+   * @param truncateFrom entries from this index on that were persisted earlier are discarded; 0 for
+   *     none
    * @param entries to write after the remaining ones
    */
   public record Persist(
@@ -65,7 +66,7 @@ public record Effects(
   public enum DropReason {
     /** This member does not lead, or not in the expected term. Nothing was appended. */
     NOT_LEADER,
-    /** Leadership is being transferred, or will be. Nothing was appended. */
+    /** Leadership is being transferred, or a transfer is about to begin. Nothing was appended. */
     TRANSFERRING,
     /** Too many proposals are uncommitted. Nothing was appended. */
     OVERLOADED,

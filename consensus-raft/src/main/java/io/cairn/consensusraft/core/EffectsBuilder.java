@@ -97,8 +97,9 @@ final class EffectsBuilder {
       } else if (outgoing.message().header().term() >= state.term) {
         result.add(new Effects.Outgoing(outgoing.message(), token));
       }
-      // The term has changed within this step, so drop the message. Its receiver has no use for it,
-      // and the entries that it acknowledges may have been replaced before they were persisted.
+      // The term has changed within this step, so drop the message. Its receiver has no use for the
+      // message, and the entries that it acknowledges may have been replaced before they were
+      // persisted.
     }
     return result;
   }

@@ -66,7 +66,7 @@ final class Elections {
       state.enterTerm(state.term, header.from());
       state.electionElapsed = 0;
     }
-    // A granted pre-vote carries the term of the campaign that may follow.
+    // A granted pre-vote carries the term of the election that may follow.
     long term = granted ? header.term() : state.term;
     state.out.sendDurably(
         new Message.VoteResponse(state.header(header.from(), term), request.pre(), granted));

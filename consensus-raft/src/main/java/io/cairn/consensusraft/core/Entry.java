@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param format the version of the payload's encoding
  * @param flags reserved for per-entry properties such as compression; zero today
  * @param payload the bytes that every member stores and applies
- * @param origin identifies the proposal when the entry is applied: the object that this process
- *     passed with the proposal; or a {@link Forwarded}, the only kind of origin that is sent to
- *     other members; or null if the proposal is unknown. It is not part of the entry: it is neither
- *     stored nor compared
+ * @param origin identifies the proposal when the entry is applied. It is the object that this
+ *     process passed with the proposal, or a {@link Forwarded}, or null if the proposal is unknown.
+ *     Only a {@code Forwarded} is sent to other members. The origin is not part of the entry: it is
+ *     neither stored nor compared
  */
 public record Entry(
     long index,
@@ -30,7 +30,9 @@ public record Entry(
   /** The payload encoding that this version writes. */
   public static final byte CURRENT_FORMAT = 1;
 
-  /** The overhead that an entry adds to its payload in every byte limit. */
+  /**
+   * The bytes that are added to an entry's payload size when the entry counts toward a size limit.
+   */
   public static final int OVERHEAD_BYTES = 48;
 
   /**

@@ -3,7 +3,10 @@ package io.cairn.consensusraft.core;
 
 /** The type of an entry. The codes are written to disk and sent to peers: never renumber. */
 public enum EntryKind {
-  /** Appended by a new leader, because committing it commits the entries of older terms. */
+  /**
+   * An empty entry that a new leader appends. Committing it also commits the entries of older
+   * terms.
+   */
   NOOP(0),
   /** A command of the state machine. */
   COMMAND(1),

@@ -35,7 +35,8 @@ final class Following {
 
   void onCommitNotice(Message.CommitNotice notice) {
     follow(notice.header().from());
-    // As with an append, this leader may still replace the entries after the notice's index.
+    // As with an append, commit only up to the notice's index. This leader may still replace the
+    // entries after that index.
     if (state.log.term(notice.index()) == notice.term()) {
       state.commitTo(Math.min(notice.commit(), notice.index()));
     }
@@ -44,8 +45,8 @@ final class Following {
   void onHeartbeat(Message.Heartbeat heartbeat) {
     long leader = heartbeat.header().from();
     follow(leader);
-    // A leader sends at most the commit index that this member has acknowledged. If the log ends
-    // before that, this member has lost entries that it promised to keep, and must stop.
+    // The commit index in a heartbeat never exceeds the index that this member has acknowledged. If
+    // the log ends before it, this member has lost acknowledged entries and must stop.
     if (heartbeat.commit() > state.log.last()) {
       throw new InvariantViolation(
           "this member has lost entries that it acknowledged to the leader: its data directory is"
@@ -64,8 +65,8 @@ final class Following {
       return;
     }
     if (state.log.term(point.index()) == point.term()) {
-      // The log already holds the entry that the snapshot ends with. Only the commit index is
-      // needed.
+      // The log already holds the entry that the snapshot ends with. It is enough to advance the
+      // commit index.
       state.commitTo(point.index());
       accept(leader, point.index());
       return;
@@ -101,9 +102,9 @@ final class Following {
    * The last index up to {@code verified} that this member can acknowledge.
    *
    * <p>A member may apply entries more slowly than it receives them, and fall ever further behind.
-   * A leader limits its unacknowledged entries, so delayed acknowledgements slow it down. There is
-   * no delay at the start of a term: a new leader can neither commit nor serve reads until a quorum
-   * has its first entry, however large the backlog is.
+   * A leader limits its unacknowledged entries, so this member slows the leader down by delaying
+   * acknowledgements. There is no delay at the start of a term: a new leader can neither commit nor
+   * serve reads until a quorum has its first entry, however large the backlog is.
    */
   private long lastAcknowledgeable(long verified) {
     boolean delays = state.applied < state.commit && state.termStarted();
@@ -126,7 +127,7 @@ final class Following {
 
   /**
    * Appends the entries that are missing. The log is truncated only at a conflicting entry, because
-   * a delayed append that ends early says nothing about later entries.
+   * a delayed append may end before the log does, and later entries may still be valid.
    */
   private void appendMissing(List<Entry> entries) {
     for (Entry entry : entries) {

@@ -2,13 +2,13 @@
 package io.cairn.consensusraft.core;
 
 /**
- * Identifies a forwarded proposal: member, restart count, and sequence number within that run.
- * Unlike other origins it is sent with the entry, so that the proposer recognizes the entry from
- * any leader. It is not stored.
+ * Identifies a forwarded proposal: member, restart count, and sequence number. Unlike other origins
+ * it is sent with the entry, so that the proposer recognizes the entry whichever leader replicates
+ * it. It is not stored.
  *
  * @param member the proposer
  * @param boot the restart count of its process
- * @param sequence the proposal's number, unique within that run
+ * @param sequence the proposal's number, unique until the process restarts
  */
 public record Forwarded(long member, long boot, long sequence) {
   /**

@@ -4,7 +4,7 @@ package io.cairn.consensusraft.core;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
-/** An input of the core. Inputs that arrive together are stepped as one list. */
+/** An input of the core. Inputs that arrive together are processed in one step. */
 public sealed interface Input {
 
   /** The clock has advanced by one tick. */
@@ -18,8 +18,7 @@ public sealed interface Input {
    *
    * @param expectedTerm the only term in which they may be appended, or 0 for any
    * @param payloads the commands
-   * @param origins returned with each entry when it is applied or dropped; as many as there are
-   *     payloads
+   * @param origins returned with each entry when it is applied or dropped; one per payload
    */
   record Propose(long expectedTerm, List<Bytes> payloads, List<?> origins) implements Input {}
 
@@ -33,8 +32,8 @@ public sealed interface Input {
 
   /**
    * Binds a member to an incarnation of its data directory, if this member leads. It changes no
-   * quorum, so it does not wait for a pending membership change. If the entry is lost, the shell
-   * proposes it again.
+   * quorum, so it does not wait for a pending membership change. If the entry is lost, the code
+   * that drives the core proposes it again.
    */
   record Bind(Bytes payload) implements Input {}
 
@@ -54,8 +53,8 @@ public sealed interface Input {
   record Persisted(long token) implements Input {}
 
   /**
-   * Sets the weight of committed entries that may be handed out before they are durable on this
-   * member. It is 0 at the start.
+   * Sets how many bytes of committed entries may be passed to the state machine before they are
+   * durable on this member. The limit is initially 0.
    */
   record UnloggedLimit(int bytesMax) implements Input {}
 
@@ -77,7 +76,7 @@ public sealed interface Input {
   record Unreachable(long peer) implements Input {}
 
   /**
-   * Entries that were read back for a follower, or to be applied here.
+   * Entries that were read from the log, to be sent to a follower or applied on this member.
    *
    * @param prevIndex the index before the first of them
    * @param prevTerm the term of the entry at {@code prevIndex}

@@ -10,17 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tail of the log in memory: the entries after {@code base} up to {@code last}.
  *
- * <p>Older entries are in stable storage down to {@code cut}; a follower that needs even older ones
- * gets a snapshot. Entries that are not applied yet are always here: {@code base <= applied}. If
- * there are many such entries, some are {@linkplain #store stored}: only their term and kind are in
- * memory, until their content is read back.
+ * <p>Older entries, back to {@code cut}, are only in stable storage; a follower that needs even
+ * older ones gets a snapshot. Entries that are not applied yet are always here: {@code base <=
+ * applied}. If there are many such entries, some are {@linkplain #store stored}: only their term
+ * and kind are in memory, until their content is read back.
  */
 final class Log {
   // A ring buffer with entry i at index i & (ring.length - 1). Its length is a power of two.
   private @Nullable Entry[] ring;
 
   /**
-   * The weight of each entry in the ring, including stored entries, whose payload is not in memory.
+   * The size in bytes of each entry in the ring, including stored entries, whose payload is not in
+   * memory.
    */
   private int[] weights;
 
@@ -30,26 +31,29 @@ final class Log {
   private long bytes;
   private long cut;
 
-  /** The last index that was handed out for persisting. */
+  /** The index of the last entry that was passed to the log writer. */
   private long persisted;
 
   /** See {@link #acknowledge}. */
   private long acknowledged;
 
-  /** The weight of the entries after {@code base} up to {@code acknowledged}, stored or not. */
+  /**
+   * The size in bytes of the entries after {@code base} up to {@code acknowledged}, whether or not
+   * their payload is in memory.
+   */
   private long acknowledgedBytes;
 
   /** The last durable index that {@link #store} has examined. */
   private long considered;
 
   /**
-   * The newest stored entry without a forwarded origin. Stored entries with the same term and
-   * origin share this object.
+   * The newest payload-free copy of an entry that was not forwarded. Stored entries with the same
+   * term and origin share this object.
    */
   private @Nullable Entry shared;
 
   /**
-   * The lowest index that was handed out for persisting and has since been truncated; 0 for none.
+   * The lowest index that was passed to the log writer and has since been truncated; 0 for none.
    */
   private long truncatedFrom;
 
@@ -152,7 +156,7 @@ final class Log {
 
   /**
    * Releases the content of entries after {@code handedOut} that have become durable since the last
-   * call, until the entries in memory weigh at most {@code bytesMax}. These entries are chosen
+   * call, until the entries in memory total at most {@code bytesMax}. These entries are chosen
    * because they will be needed last.
    */
   void store(long handedOut, long durable, long bytesMax) {
@@ -226,8 +230,8 @@ final class Log {
   }
 
   /**
-   * Restarts the log after a snapshot. The outcome of proposals beyond {@code handedOut} is
-   * unknown.
+   * Resets the log after a snapshot is installed. The outcome of proposals after {@code handedOut}
+   * is unknown.
    */
   void resetTo(long index, long term, long handedOut, EffectsBuilder out) {
     for (long i = base + 1; i <= last; i++) {
@@ -316,7 +320,7 @@ final class Log {
   }
 
   /**
-   * Returns the entries that were not handed out for persisting yet, and marks them as handed out.
+   * Returns the entries that have not been passed to the log writer yet, and marks them as passed.
    */
   List<Entry> takeUnpersisted() {
     List<Entry> entries = slice(persisted + 1, Long.MAX_VALUE);
@@ -332,7 +336,7 @@ final class Log {
 
   /**
    * Marks the entries that were read from stable storage at start as persisted. They are also
-   * marked as acknowledged, because an earlier run may have acknowledged them.
+   * marked as acknowledged, because this member may have acknowledged them before it restarted.
    */
   void allPersisted() {
     persisted = last;
@@ -342,7 +346,7 @@ final class Log {
 
   /**
    * Advances the acknowledged index towards {@code index}, as long as the entries after {@code
-   * base} up to the new index weigh at most {@code bytesMax}. The acknowledged index decreases only
+   * base} up to the new index total at most {@code bytesMax}. The acknowledged index decreases only
    * when the log is truncated.
    *
    * @return the acknowledged index, but at most {@code index}

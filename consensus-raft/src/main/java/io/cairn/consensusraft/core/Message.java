@@ -24,8 +24,8 @@ public sealed interface Message {
    * Asks for a vote.
    *
    * @param pre whether this is a pre-vote, for which no member changes its state
-   * @param forced whether the leader itself asked for the campaign, so that members that hear from
-   *     that leader respond too
+   * @param forced whether the leader itself asked for the campaign, in which case members respond
+   *     even if they have recently heard from that leader
    */
   record VoteRequest(Header header, boolean pre, boolean forced, long lastIndex, long lastTerm)
       implements Message {}
@@ -40,20 +40,20 @@ public sealed interface Message {
 
   /**
    * Sends the commit index to a follower whose log is expected to have an entry of {@code term} at
-   * {@code index}. It has no response: if it is lost, or the logs differ, the next append or
-   * heartbeat detects that.
+   * {@code index}. The follower does not respond. If the notice is lost, or the logs differ, the
+   * next append or heartbeat detects that.
    *
    * @param term the term of the entry at {@code index}
    */
   record CommitNotice(Header header, long index, long term, long commit) implements Message {}
 
-  /** The sender's log equals the leader's up to {@code match}, durably. */
+  /** Reports that the sender's durable log matches the leader's log up to {@code match}. */
   record AppendAccepted(Header header, long match) implements Message {}
 
   /**
    * The sender's log does not match the leader's at {@code rejectedIndex}.
    *
-   * @param hintIndex the last index where the logs may agree, by the sender's log
+   * @param hintIndex the last index where the logs may agree, judging by the sender's log
    * @param hintTerm the term of the sender's entry at {@code hintIndex}
    */
   record AppendRejected(Header header, long rejectedIndex, long hintIndex, long hintTerm)
@@ -72,8 +72,8 @@ public sealed interface Message {
   record HeartbeatResponse(Header header, long round) implements Message {}
 
   /**
-   * A complete snapshot has been received. Its content travels on a separate channel; the shell
-   * creates this message when all of it has arrived and been checked.
+   * A complete snapshot has been received. Its content travels on a separate channel; the receiving
+   * member creates this message when the whole snapshot has arrived and been checked.
    */
   record InstallSnapshot(Header header, SnapshotPoint point) implements Message {}
 

@@ -11,7 +11,7 @@ package io.cairn.consensusraft.core;
  * one
  *     is accepted; SNAPSHOT when the log is compacted beyond that index</td></tr>
  * <tr><td>REPLICATE</td><td>a pipeline, bounded by messages and bytes</td><td>PROBE when one is
- *     rejected or lost; SNAPSHOT as above</td></tr>
+ * rejected or lost; SNAPSHOT when the log is compacted beyond the next entry to send</td></tr>
  * <tr><td>SNAPSHOT</td><td>nothing</td><td>REPLICATE when it acknowledges an index that the log
  * still
  *     holds; PROBE when the transfer has ended</td></tr>
@@ -60,7 +60,7 @@ final class Progress {
   /** The commit index that the last append or commit notice carried. */
   long sentCommit;
 
-  /** The highest index whose commit the follower's own clients wait for. */
+  /** The follower's own clients are waiting for entries up to this index to be committed. */
   long awaited;
 
   /** The newest read-index round that the follower has confirmed. */

@@ -55,8 +55,8 @@ public final class RaftCore {
   }
 
   /**
-   * Returns a hash that is equal for members that will behave alike, apart from origins. Different
-   * states collide only by chance.
+   * Returns a hash of the state. Members that will behave alike have equal hashes; the origins of
+   * entries are ignored. Different states collide only by chance.
    */
   public long fingerprint() {
     return state.fingerprint();
@@ -169,7 +169,7 @@ public final class RaftCore {
   private void enterNewerTerm(Message message) {
     Message.Header header = message.header();
     switch (message) {
-      case Message.VoteRequest _ -> {} // The voting rules decide whether to enter its term.
+      case Message.VoteRequest _ -> {} // The voting rules decide whether to enter the new term.
       case Message.VoteResponse response -> {
         // A granted pre-vote carries the term of a possible campaign, which no member has entered
         // yet.
@@ -195,10 +195,10 @@ public final class RaftCore {
 
   /**
    * Handles a message with an older term. A stale leader must be told the newer term. Otherwise a
-   * member whose term grew during a partition could never rejoin: it ignores that leader, and with
-   * pre-vote it does not campaign. A stale candidate must be told too. It may be the only member
-   * with the newest log, and each campaign raises its term by only one. If the other terms grew as
-   * fast, the cluster would never elect a leader.
+   * member whose term grew during a partition could never rejoin: the member ignores that leader,
+   * and with pre-vote it does not campaign. A stale candidate must be told too. The candidate may
+   * be the only member with the newest log, and each campaign raises its term by only one. If the
+   * other terms grew as fast, the cluster would never elect a leader.
    */
   private void rejectOldTerm(Message message) {
     long from = message.header().from();
@@ -228,7 +228,7 @@ public final class RaftCore {
       boolean heartbeatTime = (state.electionElapsed + 1) % state.settings.heartbeatTicks() == 0;
       elections.tick();
       if (heartbeatTime && state.role instanceof Follower && state.reads.isOpen()) {
-        askLeader(); // Asks again, because the request or its response may be lost.
+        askLeader(); // The read-index request or its response may have been lost.
       }
     }
   }
@@ -313,9 +313,9 @@ public final class RaftCore {
 
   /**
    * Whether the next entry is committed and need not wait for this member's disk. A command that is
-   * not durable here is durable on a quorum, so this member gets it back after a crash. Entries
-   * that change the membership always wait, and so do entries after a snapshot that the log has not
-   * recorded yet.
+   * not durable here is durable on a quorum, so this member can recover it from the others after a
+   * crash. Entries that change the membership always wait, and so do entries after a snapshot that
+   * the log has not recorded yet.
    */
   private boolean isNextReady() {
     long next = state.handedOut + 1;
@@ -343,9 +343,9 @@ public final class RaftCore {
   }
 
   /**
-   * A membership change takes effect only once a restart will know that it is committed. Otherwise
-   * the last member of a cluster of two could be started again with the old configuration, and
-   * would need the vote of the member that has left.
+   * A membership change takes effect only once the log durably records that it is committed.
+   * Otherwise the last member of a cluster of two could be started again with the old
+   * configuration, and would need the vote of the member that has left.
    */
   private boolean mayHandOut(Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION
@@ -373,8 +373,8 @@ public final class RaftCore {
     }
     leader.awaitedBy(from, state.commit);
     // The follower was in this term after its reads began, and the leader is still in this term. If
-    // the two form a quorum, no later term had a leader when the reads began. A read-index round
-    // would prove nothing more.
+    // these two members form a quorum, no later term had a leader when the reads began. A round of
+    // heartbeats is then unnecessary.
     if (state.configuration.isQuorum(state.self, from) && state.termStarted()) {
       state.out.send(
           new Message.ReadIndexResponse(state.header(from), request.request(), state.commit));
@@ -447,12 +447,14 @@ public final class RaftCore {
     return state.applied;
   }
 
-  /** The last entry handed out for applying. */
+  /** The index of the last entry that was passed to the state machine. */
   public long handedOut() {
     return state.handedOut;
   }
 
-  /** The origin that this process passed with an entry that is not applied yet. */
+  /**
+   * The origin object that this process proposed along with the unapplied entry at {@code index}.
+   */
   public @Nullable Object originAt(long index) {
     return index > state.handedOut && index <= state.log.last()
         ? state.log.entry(index).origin()
@@ -470,8 +472,8 @@ public final class RaftCore {
   }
 
   /**
-   * The last entry that is both handed out and durable here. The state machine must not store a
-   * later state (O3).
+   * The index of the last entry that has been passed to the state machine and is durable here. The
+   * state machine must not store a later state (O3).
    */
   public long loggedIndex() {
     return Math.min(state.handedOut, state.durability.durable());
@@ -492,7 +494,7 @@ public final class RaftCore {
     return state.configuration;
   }
 
-  /** The voter that can best take over from this leader; 0 if there is none. */
+  /** The voter that is best suited to become the next leader; 0 if there is none. */
   public long successor() {
     Progress best = state.role instanceof Leader leader ? replication.findSuccessor(leader) : null;
     return best == null ? 0 : best.id;

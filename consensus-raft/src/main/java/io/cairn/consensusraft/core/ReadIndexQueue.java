@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * Linearizable reads that wait for a read index, and the round that provides it.
  *
- * <p>A round serves the reads that were waiting when it began; later reads wait for the next. On a
- * leader a round is confirmed by a quorum of heartbeat responses (dissertation 6.4), on a follower
- * by the leader's response.
+ * <p>A round is one confirmation of the leader's commit index. It serves the reads that were
+ * waiting when it began; later reads wait for the next. On a leader a round is confirmed by a
+ * quorum of heartbeat responses (dissertation 6.4), on a follower by the leader's response.
  */
 final class ReadIndexQueue {
 
@@ -55,7 +55,8 @@ final class ReadIndexQueue {
 
   /**
    * Removes the oldest reads, which have timed out, except for those in the current round.
-   * Otherwise they would fill the queue of a member that stays without a leader for a long time.
+   * Otherwise expired reads would fill the queue of a member that stays without a leader for a long
+   * time.
    */
   void expired(List<?> oldest) {
     int first = waiting.isEmpty() ? -1 : oldest.indexOf(waiting.getFirst());
@@ -64,7 +65,10 @@ final class ReadIndexQueue {
     }
   }
 
-  /** A member's newer request replaces its older ones, which it has abandoned. */
+  /**
+   * Adds a follower's read-index request. It replaces older requests of that follower, which the
+   * follower has abandoned.
+   */
   void addRemote(long member, long request) {
     waitingRemotes.removeIf(remote -> remote.member == member);
     waitingRemotes.add(new Remote(member, request));

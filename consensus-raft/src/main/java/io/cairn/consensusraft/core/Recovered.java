@@ -7,7 +7,7 @@ import java.util.List;
  * The state that a member starts from.
  *
  * @param self its id
- * @param incarnation the number of its data directory
+ * @param incarnation the ID of its data directory
  * @param hardState its persisted term, vote and commit index
  * @param configuration the membership at {@code applied}
  * @param applied the last entry whose effect the state machine holds durably

@@ -19,7 +19,7 @@ final class Replication {
   /**
    * A leader counts as stalled once it has applied nothing for this many election timeouts. Under
    * load, a single sync of a slow disk can take longer than one timeout. The next leader's disk is
-   * no faster, so a lower limit would keep leadership moving.
+   * no faster, so a lower limit would cause one leadership transfer after another.
    */
   private static final int STALL_TIMEOUTS = 5;
 
@@ -160,7 +160,7 @@ final class Replication {
         progress.mayRepeat = false;
         progress.paused = false;
         progress.due |= progress.match < state.log.last();
-        // The request to campaign may also have been lost, or may have arrived before the follower
+        // A TimeoutNow message may also have been lost, or may have arrived before the follower
         // applied a membership change.
         transferIfCaughtUp(leader, progress);
       }
@@ -171,7 +171,7 @@ final class Replication {
     Progress progress = leader.find(done.to());
     if (progress != null && progress.state == Progress.State.SNAPSHOT) {
       progress.probeFrom(Math.max(progress.match, done.index()) + 1);
-      // After a failed transfer, the follower's next response starts a new transfer.
+      // After a failed snapshot transfer, the follower's next response starts a new transfer.
       progress.paused = done.index() == 0;
     }
   }
@@ -219,9 +219,9 @@ final class Replication {
     }
     if (!state.configuration.isVoter(state.self)) {
       // This member has committed the change that removes its vote. It keeps leading until another
-      // member takes over, but neither counts itself nor accepts proposals: the other members may
-      // not know yet that the change is committed. Under the old configuration they could need the
-      // vote of this member, whose log may be longer than theirs.
+      // member takes over, but it accepts no proposals and does not count itself toward a quorum.
+      // The other members may not know yet that the change is committed. Under the old
+      // configuration they could need the vote of this member, whose log may be longer than theirs.
       chooseSuccessor(leader);
     }
   }
@@ -257,9 +257,9 @@ final class Replication {
   }
 
   /**
-   * The highest index up to which every follower holds the entries that are in memory. A follower
-   * that lacks older entries, perhaps after a long downtime, is not counted: its entries are read
-   * back from the log.
+   * The highest index that every follower has acknowledged. A follower that needs entries older
+   * than those in memory, perhaps after a long downtime, is not counted: its entries are read from
+   * the log on disk.
    */
   long heldByAll() {
     long held = Long.MAX_VALUE;
@@ -300,7 +300,7 @@ final class Replication {
     }
     // A single proposal of any size is accepted when no other is pending. Other members may have
     // faster disks, so a committed entry may not be durable here yet. Such entries stay in memory
-    // and still count.
+    // and still count toward the limit.
     long weight = leader.pendingBytes + payload.length();
     return leader.pendingBytes > 0 && weight > state.settings.pendingBytesMax()
         ? DropReason.OVERLOADED
@@ -343,9 +343,10 @@ final class Replication {
             ? List.of()
             : state.log.slice(progress.next, state.settings.appendBytesMax());
     if (entries.isEmpty() && !progress.due && progress.state == Progress.State.REPLICATE) {
-      // Skip the commit notice while an append is unacknowledged: the response triggers a step that
-      // may send more. There are two exceptions. The follower's own clients may be
-      // waiting. A follower that is about to be removed gets no messages once that is applied here.
+      // Skip the commit notice while an append is unacknowledged, because the response triggers a
+      // step that may send more entries. Send the notice anyway if the follower's own clients are
+      // waiting, or if a membership change is pending. A removed follower gets no more messages
+      // once the leader has applied its removal.
       if (progress.sentCommit < state.commit
           && (progress.inflight.isEmpty()
               || progress.sentCommit < progress.awaited
@@ -412,10 +413,10 @@ final class Replication {
 
   /**
    * Returns the voter that has acknowledged the most entries, preferring voters that are
-   * replicating from this leader. Ties go to the next voter after the one tried last, because that
-   * one may be unable to campaign until it has applied a membership change. The first search starts
-   * after this member. So if the engines of several members hang, leadership reaches a working
-   * member and does not alternate between two that hang.
+   * replicating from this leader. Ties are broken round-robin, starting after the voter that was
+   * tried last. That voter may be unable to campaign until it has applied a membership change. The
+   * first search starts after this member. As a result, if the storage engines of several members
+   * hang, leadership reaches a working member and does not alternate between two hanging members.
    */
   @Nullable Progress findSuccessor(Leader leader) {
     List<Progress> followers = leader.followers;

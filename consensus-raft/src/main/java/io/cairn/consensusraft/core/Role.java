@@ -36,7 +36,7 @@ sealed interface Role {
      */
     final long voteToken;
 
-    // Ordered, because it is part of the fingerprint.
+    // The map is sorted because it is part of the fingerprint.
     final TreeMap<Long, Boolean> votes = new TreeMap<>();
 
     Candidate(boolean pre, long voteToken) {
@@ -77,8 +77,8 @@ sealed interface Role {
 
     /**
      * No command is accepted until this index is applied, because the entry there may remove this
-     * member's vote. If this member's log grew beyond that entry before the others learn that it is
-     * committed, it would refuse to vote for any of them.
+     * member's vote. If this member's log grew beyond that entry before the other members learn
+     * that the entry is committed, this member would refuse to vote for any of them.
      */
     long quietUntil;
 
@@ -93,7 +93,7 @@ sealed interface Role {
 
     int heartbeatElapsed;
 
-    /** The weight of the entries of this term that were not handed out for applying. */
+    /** The size in bytes of this term's entries that have not been passed to the state machine. */
     long pendingBytes;
 
     /**
@@ -104,7 +104,10 @@ sealed interface Role {
     /** The number of consecutive checks in which the applied index has not advanced. */
     int checksWithoutProgress;
 
-    /** Notes that clients of {@code member} wait until it knows that an entry is committed. */
+    /**
+     * Records that clients of {@code member} are waiting for that member to learn that the entry at
+     * {@code index} is committed.
+     */
     void awaitedBy(long member, long index) {
       Progress progress = find(member);
       if (progress != null) {

@@ -2,7 +2,7 @@
 package io.cairn.consensusraft.core;
 
 /**
- * The bounds and periods of a core.
+ * The limits and timeouts of a Raft core.
  *
  * @param electionTicks ticks without a leader before a follower campaigns; the actual timeout is
  *     random, at least this value and less than twice this value
@@ -11,9 +11,9 @@ package io.cairn.consensusraft.core;
  * @param appendBytesMax entry bytes per append message; a larger single entry is sent alone
  * @param inflightMax unacknowledged appends per follower
  * @param inflightBytesMax entry bytes in unacknowledged appends per follower
- * @param applyBytesMax entry bytes handed out for applying and not yet reported as applied
- * @param pendingBytesMax entry bytes of proposals that a leader has not handed out for applying:
- *     uncommitted ones, and those that its own disk lacks
+ * @param applyBytesMax entry bytes passed to the state machine and not yet reported as applied
+ * @param pendingBytesMax entry bytes of proposals that a leader has not passed to the state
+ *     machine, because they are uncommitted or not yet on the leader's disk
  * @param readsMax read-index requests that wait for a round
  * @param windowBytesMax applied entries kept in memory for followers that lack them
  * @param backlogBytesMax the limit on entry bytes in memory; beyond it, the content of unapplied

@@ -13,9 +13,9 @@
  *
  * <ul>
  *   <li>O1 A message with {@code after = t} is sent only once token {@code t} is durable. Vote
- *       grants, append acknowledgements and a candidate's vote requests always carry one.
- *   <li>O2 Persists complete in order. A failed one is final: the member stops.
- *   <li>O3 An entry is applied only when the core hands it out, which it does when the entry is
+ *       grants, append acknowledgements and a candidate's vote requests always carry such a token.
+ *   <li>O2 Persists complete in order. A failed persist is fatal: the member stops.
+ *   <li>O3 An entry is applied only when the core releases it, which happens when the entry is
  *       committed. The state machine stores no state beyond {@code RaftCore.loggedIndex}.
  *   <li>O6 The effects of one step go to their lanes, in order, before the next step.
  * </ul>

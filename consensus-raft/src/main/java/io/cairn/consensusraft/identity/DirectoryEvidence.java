@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The evidence that a member presents in its handshakes, from which its peers detect an outdated
- * copy of its data directory. Encoding: version (1), last index (8), count (1), runs (8 each), big
- * endian; later versions append their fields.
+ * The history of a data directory, which a member sends in its handshakes. Peers use it to detect
+ * an outdated copy of the directory. A run is the time from one start of the process to its exit.
+ * Encoding: version (1), last index (8), count (1), runs (8 each), big endian; later versions
+ * append their fields.
  *
  * @param lastIndex the last entry of its log when this run of the process began; -1 if unknown
  * @param runs a random number for this run and for each start before it, newest first; 0 for starts
@@ -17,12 +18,12 @@ import java.util.List;
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /**
-   * The number of recent starts that are remembered, and within which a copied directory can be
-   * detected.
+   * The number of recent starts that are remembered. A copied directory can be detected only within
+   * this many starts.
    */
   static final int RUNS_MAX = 32;
 
-  /** The evidence of a member that presents none. */
+  /** The value for a member that sends no history of its directory. */
   static final DirectoryEvidence NONE = new DirectoryEvidence(-1, List.of());
 
   private static final int VERSION = 1;
@@ -35,7 +36,7 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
     return Bytes.of(out.array());
   }
 
-  /** Decodes evidence; malformed bytes count as none. */
+  /** Decodes a directory's history; malformed bytes are treated as no history. */
   public static DirectoryEvidence decode(Bytes bytes) {
     ByteBuffer in = bytes.asByteBuffer();
     if (in.remaining() < FIXED_BYTES || in.get() < VERSION) {
@@ -53,12 +54,12 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
     return new DirectoryEvidence(lastIndex, List.copyOf(runs));
   }
 
-  /** The number of this run; 0 if unknown. */
+  /** The random number that identifies the current run of the process; 0 if unknown. */
   public long run() {
     return run(0);
   }
 
-  /** The number of the run {@code startsAgo} starts earlier; 0 if unknown. */
+  /** The random number that identifies the run {@code startsAgo} starts earlier; 0 if unknown. */
   public long run(long startsAgo) {
     return startsAgo < runs.size() ? runs.get((int) startsAgo) : 0;
   }

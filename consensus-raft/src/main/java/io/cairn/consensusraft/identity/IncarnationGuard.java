@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Binds members to their data directories, and records evidence by which a lost or restored
- * directory is recognized.
+ * Binds members to their data directories, and records the state of each directory, so that a lost
+ * or restored directory is recognized.
  *
- * <p>A leader proposes a binding when it has heard from a member that has none. A single member is
- * bound only when others join.
+ * <p>A leader proposes a binding when it has heard from a member that is not bound yet. The member
+ * of a single-member cluster is bound only when others join.
  */
 @OnLane("raft")
 public final class IncarnationGuard {
@@ -36,12 +36,12 @@ public final class IncarnationGuard {
   }
 
   /**
-   * After this many ticks without effect, a binding is proposed again: a leader that is
-   * transferring leadership, or that has too many proposals, does not append it.
+   * A binding that has not taken effect is proposed again after this many ticks. A leader does not
+   * append the binding while it is transferring leadership or has too many proposals.
    */
   private static final int RETRY_TICKS = 20;
 
-  /** The pause after a slow write of the records, as a multiple of its duration. */
+  /** The pause after a slow write of the peer records, as a multiple of the write's duration. */
   private static final int PAUSE_FACTOR = 4;
 
   private record Proposed(long term, long tick) {}
@@ -67,7 +67,7 @@ public final class IncarnationGuard {
   /** The tick until which writes of the records are paused. */
   private long pausedUntil;
 
-  /** Members that refuse connections from this one. */
+  /** The members that refuse connections from this member. */
   private final TreeSet<Long> refusing = new TreeSet<>();
 
   private boolean isRefused;
@@ -147,10 +147,10 @@ public final class IncarnationGuard {
    *
    * <p>One refusal by a known member is enough: the other members may have been disconnected, and
    * would accept this member's votes if the refusing member failed. Until this member has found its
-   * cluster, a refusal by any member is enough, because a founder with an emptied directory knows
-   * only the other founders, which may all have been replaced. Otherwise refusals by unknown
-   * members count only if they outnumber half of the known peers, so that a stray member of a
-   * former cluster cannot stop this member.
+   * cluster, a refusal by any member is enough. The reason is that an initial member with an
+   * emptied directory knows only the other initial members, which may all have been replaced.
+   * Otherwise refusals by unknown members count only if they outnumber half of the known peers, so
+   * that a stray member of a former cluster cannot stop this member.
    */
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {
@@ -184,8 +184,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Records and reports the refusal. Runs on this lane although it may block, because this member
-   * must not send anything in the meantime.
+   * Records and reports the refusal. This method runs on the raft lane although it may block,
+   * because this member must not send anything in the meantime.
    */
   private void end(String why) {
     if (isRefused) {

@@ -32,7 +32,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /**
    * The last known state of a member.
    *
-   * @param incarnation the number of its data directory
+   * @param incarnation the ID of its data directory
    * @param boot its latest restart count
    * @param run the random number of that run; 0 if it sent none
    * @param acknowledged the last committed index that it had stored durably
@@ -49,10 +49,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * A run of this member's process.
+   * One run of this member's process, from start to exit.
    *
    * @param boot the restart count
-   * @param number random, and different from that of any other run
+   * @param number a random number that distinguishes this run from all others
    */
   public record Run(long boot, long number) {}
 
@@ -69,11 +69,11 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   // Written by the raft lane, read by any thread.
   private volatile Configuration members = Configuration.EMPTY;
 
-  // Guarded by this, like all fields below. Includes a few unknown members, because any process can
-  // claim to be one.
+  // Guarded by this, like all fields below. The map holds only a few unknown members, because any
+  // process can claim to be a member.
   private final TreeMap<Long, Seen> seen;
 
-  /** The numbers of this member's own runs, by boot; the latest {@code RUNS_MAX}. */
+  /** The random numbers of this member's latest {@code RUNS_MAX} runs, by restart count. */
   private final TreeMap<Long, Long> runs;
 
   /** Runs of members in {@link #seen} that were found to have lost data. */
@@ -90,7 +90,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   // Taken before this object's lock, and held while the file is written.
   private final Object writing = new Object();
 
-  /** Whether the last write has failed, which was logged; guarded by {@link #writing}. */
+  /** Whether the last write failed. The failure has been logged. Guarded by {@link #writing}. */
   private boolean isWriteFailing;
 
   private PeerIncarnations(
@@ -106,7 +106,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     this.observer = observer;
   }
 
-  /** Reads the records of former runs of this member. */
+  /** Reads the records that this member wrote before it restarted. */
   public static PeerIncarnations open(
       PeerIncarnationsFile file, EventLog events, @Nullable CoreObserver observer)
       throws IOException {
@@ -114,11 +114,12 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Records the start of another run of this member's process, durably unless the disk refuses.
+   * Records that this member's process has started again. The record is durable unless the write
+   * fails.
    *
    * @param lastIndex the last entry of its log
    * @param commitIndex the highest known commit index
-   * @return the evidence to present to peers
+   * @return the directory's history, to be sent to peers
    */
   public DirectoryEvidence begin(Run run, long lastIndex, long commitIndex) {
     long boot = run.boot();
@@ -152,8 +153,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Checks the evidence in a handshake. If the member is accepted, its run is recorded, so that no
-   * other run can replace it.
+   * Checks the directory history in a peer's handshake. If the peer is accepted, its current run is
+   * recorded, so that no other run can replace it.
    */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
@@ -185,7 +186,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
             .formatted(member, found);
   }
 
-  /** Describes the evidence that a later state of the directory exists; null if there is none. */
+  /** Returns the reason why the directory is known to be outdated; null if there is none. */
   private static @Nullable String describeLoss(Seen known, long boot, DirectoryEvidence evidence) {
     if (known.boot == DISOWNED) {
       return "is an older copy, and has been refused before";
@@ -226,8 +227,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
 
   /**
    * Records that a peer has seen a later state of this member's directory. That peer may be down
-   * when this member is started again, and repeated restarts would raise the restart count to the
-   * count that the peer saw. This method therefore records a count that no directory can reach.
+   * when this member is started again, and repeated restarts would raise the restart count until
+   * the directory no longer looks outdated. This method therefore records a count that no directory
+   * can reach.
    */
   public void disown(long self, long incarnation) {
     met(self, incarnation, DISOWNED);
@@ -326,8 +328,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
         content.seen().forEach((member, known) -> looksOn.remembers(member, known.boot));
       }
     } catch (IOException e) {
-      // A failure only impairs the detection of older copies after a restart. The next attempt
-      // follows after a tick, and on a full disk all of them fail for the same reason.
+      // A failure only impairs the detection of outdated directory copies after a restart. The
+      // write is retried after a tick. Log only once, because on a full disk every attempt fails
+      // for the same reason.
       if (!isWriteFailing) {
         events.warn("cannot write the records of other members", field("error", e.toString()));
       }

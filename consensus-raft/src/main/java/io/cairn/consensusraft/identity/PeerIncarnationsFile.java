@@ -54,7 +54,7 @@ public final class PeerIncarnationsFile {
 
   /**
    * Whether this member may have met another member. Every start writes the file, so a missing file
-   * was lost and may have recorded peers.
+   * must have been lost, and it may have listed peers.
    */
   public boolean mayKnowOthers() throws IOException {
     return !disk.exists(path()) || !read().seen().isEmpty();

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Whether a member still has the data directory that it had when it voted and acknowledged.
+ * Checks whether a member still has the data directory that it had when it voted and acknowledged.
  *
  * <p>A member with an emptied or restored directory could break promises that it does not remember.
- * Members therefore record each other's restart counts and show evidence of their own directory
+ * Members therefore record each other's restart counts and send the history of their own directory
  * when they connect. Start reading at {@link io.cairn.consensusraft.identity.PeerIncarnations}.
  */
 @NullMarked

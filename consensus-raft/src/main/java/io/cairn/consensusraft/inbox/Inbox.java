@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of the raft lane. Many threads add items, and the lane takes all of them at once.
  *
- * <p>Two arrays are swapped, so that adding allocates nothing; the lock is held for a store or a
- * swap. The lane is woken only when it is idle: during a sync, any number of items arrive without a
- * system call. Items that can wait ({@link WakeUpPolicy}) do not wake the lane; it takes them with
- * the next item, or when it next polls.
+ * <p>Two arrays are swapped, so that adding allocates nothing; the lock is held only to add one
+ * item or to swap the arrays. The lane is woken only when it is idle: during a sync, any number of
+ * items arrive without a system call. Items that can wait ({@link WakeUpPolicy}) do not wake the
+ * lane; it takes them with the next item, or when it next polls.
  *
  * <p><b>Bound.</b> Proposals are counted, with their bytes, from the moment they enter until {@link
  * #leave} is called for them; beyond the bound they are refused. The last eighth of the bound is
- * reserved for clients that are not busy. Everything else is bounded by the work that the member
- * itself has in flight.
+ * reserved for clients with few proposals in flight. Everything else is bounded by the work that
+ * the member itself has in flight.
  */
 @ThreadSafe
 public final class Inbox {
@@ -31,11 +31,11 @@ public final class Inbox {
 
   /** The type of an item, which decides whether it wakes the lane. */
   private enum Kind {
-    /** Always wakes the lane. */
+    /** An event that always wakes the lane. */
     NEWS,
     /** The result of work on one of the member's own lanes. */
     REPORT,
-    /** A proposal, while few proposals are queued. */
+    /** A proposal that arrives while few proposals are queued. */
     PROPOSAL,
     /** A request for a read index. */
     READ
@@ -102,7 +102,7 @@ public final class Inbox {
     this.countMax = countMax;
   }
 
-  /** Adds a proposal, or an item that carries {@code proposal}. */
+  /** Adds a proposal, or an item that contains {@code proposal}. */
   public Admission offer(Object item, Proposal proposal) {
     int length = proposal.payload().length();
     boolean wake;

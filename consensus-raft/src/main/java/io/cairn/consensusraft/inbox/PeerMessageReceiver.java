@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives messages of other members and queues them for the raft lane.
  *
- * <p><b>Bound.</b> For each member, at most {@link #WAITING_BYTES_MAX} and one frame wait for the
- * raft lane; further frames are dropped, as a network may do. The bound is above the bytes that a
- * leader has in flight to a follower.
+ * <p><b>Bound.</b> For each member, the queue holds at most {@link #WAITING_BYTES_MAX} bytes plus
+ * one frame. Further frames are dropped, as if the network had lost them. The limit is larger than
+ * the bytes that a leader has in flight to a follower.
  */
 @ThreadSafe
 public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetwork.Gate {
   public static final long WAITING_BYTES_MAX = 32 << 20;
 
-  // Memory that a frame takes in addition to its bytes, so that many small frames are bounded as
-  // well.
+  // The memory that a frame takes in addition to its bytes. Counting it also limits the number of
+  // small frames.
   private static final int FRAME_OVERHEAD = 512;
 
   private final long self;
@@ -97,7 +97,7 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
       return;
     }
     if (frame.sender().id() != from || frame.to() != self || !known.admits(frame.sender())) {
-      return; // Wrong receiver or sender, or an incarnation of the sender that is not admitted.
+      return; // The sender or receiver is wrong, or the sender's incarnation is not accepted.
     }
     long weight = (long) bytes.length() + FRAME_OVERHEAD;
     waiting.addAndGet(weight);

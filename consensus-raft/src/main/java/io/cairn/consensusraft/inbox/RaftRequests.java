@@ -52,11 +52,11 @@ public sealed interface RaftRequests {
   /**
    * A frame arrived from another member.
    *
-   * @param weight its size in the bound of waiting bytes
+   * @param weight the bytes that it counts toward the queue's limit
    */
   record Received(FrameCodec.Frame frame, long weight) implements OfMembers {}
 
-  /** Another member has accepted a connection from this one, or refused it. */
+  /** Another member has accepted a connection from this member, or refused it. */
   record Judged(long member, PeerNetwork.@Nullable Refusal refusal) implements OfMembers {}
 
   /** A complete snapshot has arrived. */

@@ -21,8 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of committed entries to be passed to the state machine: either ordinary entries, or one
- * membership change.
+ * A sequence of committed entries to be passed to the state machine: either ordinary entries, or
+ * one membership change.
  */
 public final class CommittedRun {
   /** The configuration as applied so far. */
@@ -76,7 +76,7 @@ public final class CommittedRun {
   }
 
   /**
-   * Splits the entries that the core hands out into runs.
+   * Splits committed entries into runs of ordinary entries and single membership changes.
    *
    * @param own knows which entries this process has proposed
    */
@@ -163,7 +163,8 @@ public final class CommittedRun {
   public Input apply(Membership membership) {
     Input outcome;
     if (binding != null) {
-      // This comes first, so that the binding is visible to readers of the state after this entry.
+      // Update the membership first, so that any reader that sees this entry's state also sees the
+      // binding.
       membership.inForce = binding.apply(membership.inForce);
       machine.apply(entries);
       outcome = new Input.ConfigurationApplied(lastIndex(), membership.inForce);

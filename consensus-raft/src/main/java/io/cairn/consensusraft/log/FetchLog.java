@@ -76,14 +76,15 @@ public final class FetchLog {
     }
     HardState old = found.hardState();
     long commit = Math.max(old.commit(), point.index());
-    // A follower assumes that its leader has all entries that it knows to be committed. So it must
-    // not follow a leader of a term before the one in which the snapshot was committed.
+    // A follower assumes that its leader has every entry that the follower knows to be committed.
+    // So the follower must not accept a leader whose term is older than the term in which the
+    // snapshot was committed.
     HardState promised =
         leaderTerm > old.term()
             ? new HardState(leaderTerm, 0, commit)
             : new HardState(old.term(), old.vote(), commit);
     // If the log has the snapshot's last entry, a majority may rely on the entries after it.
-    // Otherwise they conflict with a committed entry, and can never be committed.
+    // Otherwise those entries conflict with a committed entry, and can never be committed.
     boolean continues =
         point.index() <= found.lastIndex() && wal.termAt(point.index()) == point.term();
     wal.append(new Persist(0, promised, continues ? null : point, 0, List.of()));

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 
 /**
  * Lets a member continue alone when the majority is lost for good: all entries of its log count as
- * committed, followed by entries that make it a voter and remove all other members.
+ * committed. New entries then make the member a voter and remove all other members.
  *
  * <p>etcd discards entries that it does not know to be committed. Cairn keeps them: a member learns
  * of a commit late, so clients may have received responses for the last entries, and no other

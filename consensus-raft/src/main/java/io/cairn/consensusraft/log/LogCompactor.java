@@ -12,14 +12,14 @@ import java.util.TreeMap;
  * stay (C10). The log also keeps the entries that a slightly lagging member, or a member that is
  * receiving a snapshot, will need next. While a snapshot is checked and installed, more entries may
  * be written than the log usually keeps. These entries stay until the receiver has them; otherwise
- * it would need one snapshot after another.
+ * the receiver would need one snapshot after another.
  */
 @OnLane("raft")
 public final class LogCompactor {
   /**
    * Applied entries that stay in the log for other members.
    *
-   * @param entries the number of applied entries to keep, within the bound of bytes
+   * @param entries the number of applied entries to keep, as long as they fit into {@code bytes}
    * @param bytes the bound for entries that other members may need
    * @param bytesWhileSending the bound while a snapshot is sent to a member, and until that member
    *     has the entries after the snapshot
@@ -41,7 +41,7 @@ public final class LogCompactor {
    */
   private static final int IDLE_TICKS_MAX = 100;
 
-  /** The entries that are kept for a member with a snapshot. */
+  /** Marks the entries that are kept for a member that receives a snapshot. */
   private static final class Pin {
     /** A lower bound of the last index that the member holds. */
     long index;
@@ -85,8 +85,8 @@ public final class LogCompactor {
   }
 
   /**
-   * Called when a snapshot is being sent to a member, which will need the entries after those
-   * applied now.
+   * Called when a snapshot is being sent to a member, so that the log keeps the entries after the
+   * current applied index for that member.
    */
   public void pin(long member) {
     pinned.computeIfAbsent(member, _ -> new Pin(core.applied())).sending = true;

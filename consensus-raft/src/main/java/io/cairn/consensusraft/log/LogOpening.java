@@ -76,7 +76,10 @@ public final class LogOpening {
     }
   }
 
-  /** Converts an I/O error. Damage counts as the loss of the log; other errors may pass. */
+  /**
+   * Converts an I/O error into a consensus failure. Corruption counts as the loss of the log; other
+   * errors may be transient.
+   */
   public static ConsensusException failure(String what, IOException cause) {
     String message = what + ": " + cause.getMessage();
     return cause instanceof WalDamagedException
@@ -155,7 +158,8 @@ public final class LogOpening {
   }
 
   /**
-   * The incarnations that the log records: as of its last compaction, and from the bindings since.
+   * Returns the configuration with the incarnations that the log records: those saved at the last
+   * compaction, and those from later binding entries.
    */
   private static Configuration bound(RecoveredLog log, AppliedPoint applied) {
     Configuration recorded = log.configuration();
@@ -172,7 +176,7 @@ public final class LogOpening {
 
   /**
    * Writes the first entries of a cluster, one per member. They are committed by definition in term
-   * 1, because every founder writes the same entries.
+   * 1, because every initial member writes the same entries.
    */
   private static Recovered found(Wal wal, ConsensusOptions options) throws IOException {
     List<Entry> entries = new ArrayList<>();

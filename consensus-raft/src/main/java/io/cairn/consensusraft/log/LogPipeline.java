@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs work on the log and the state machine: inline while this member is alone, and on separate
- * lanes otherwise.
+ * Runs work on the log and the state machine: on the calling thread while this member is the only
+ * one, and on separate lanes otherwise.
  *
  * <p>The owning thread of the log and the state machine changes only while no work is pending, so
  * two threads never use them at once. Handing work to a lane, and its result to the inbox, makes
@@ -70,8 +70,8 @@ public final class LogPipeline {
   }
 
   /**
-   * After a delay, runs {@code write} on the log lane, and then the sync that it returns on the
-   * lane of {@code slot}. Work must not be inline.
+   * After a delay, runs {@code write} on the log lane, and then runs the sync that {@code write}
+   * returns on the lane of {@code slot}. The pipeline must be using separate lanes.
    */
   void sync(int slot, long delayNanos, Supplier<Supplier<RaftRequests.Synced>> write) {
     while (syncLanes.size() <= slot) {
@@ -83,7 +83,8 @@ public final class LogPipeline {
           Supplier<RaftRequests.Synced> sync = write.get();
           AtomicReference<RaftRequests.Synced> result = new AtomicReference<>();
           lane.execute(() -> result.set(sync.get()));
-          // In simulated time, the duration of a task passes only before the next task of its lane.
+          // Report in a separate task, because a simulation advances its clock by the duration of a
+          // task only before the next task of the same lane.
           lane.execute(() -> inbox.report(result.get()));
         };
     inFlight++;

@@ -5,8 +5,9 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 
 /**
- * Seals the log once nothing has been written for a while. After sealing, a missing tail of the log
- * is recognized as damage, and not mistaken for a torn write.
+ * Seals the log once nothing has been written for a while. A seal is a record that marks the whole
+ * log as durable. After sealing, a missing tail of the log is recognized as corruption, and not
+ * mistaken for a torn write.
  */
 @OnLane("raft")
 public final class LogSealer {

@@ -25,12 +25,12 @@ public final class LogSyncs {
   private final BitSet busySlots = new BitSet();
 
   /**
-   * The time at which the latest overlapping sync takes the queued persists. This may be in the
-   * future.
+   * The time at which the latest overlapping sync collects the queued persists. This time may be in
+   * the future.
    */
   private long beginsAt;
 
-  /** Whether persists are queued that no sync will take, because all slots were busy. */
+  /** Whether persists are queued for which no sync is scheduled, because all slots were busy. */
   private boolean waitsForSlot;
 
   private long durableToken;

@@ -26,14 +26,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on the log. An I/O error terminates the process: the durable part of the log is unknown
- * then, and a repeated sync may succeed without having written anything.
+ * Work on the log. An I/O error terminates the process: it is then unknown which part of the log is
+ * durable, and a repeated sync may succeed without having written anything.
  */
 @OnLane("log")
 public final class LogWork {
   /**
-   * The maximum bytes per sync. A larger sync would delay a follower's acknowledgement, and the
-   * leader limits unacknowledged entries.
+   * The maximum bytes per sync. A larger sync would delay a follower's acknowledgement, which would
+   * stall the leader, because it limits unacknowledged entries.
    */
   private static final long SYNC_BYTES = 8 << 20;
 
@@ -161,7 +161,7 @@ public final class LogWork {
     }
   }
 
-  /** Reports a completed sync, and returns its duration; any thread. */
+  /** Reports a completed sync, and returns its duration. Any thread may call this. */
   private long synced(long token, long begunNanos) {
     long nanos = time.nanos() - begunNanos;
     metrics.logSyncs.record(nanos);
@@ -175,7 +175,7 @@ public final class LogWork {
     throw exit.fail("cannot write the log; its content is unknown, so the member stops", cause);
   }
 
-  /** The duration of the latest sync of {@link #persist}; any thread. */
+  /** The duration of the latest sync of {@link #persist}. Any thread may call this. */
   long lastSyncNanos() {
     return lastSyncNanos;
   }
@@ -222,8 +222,8 @@ public final class LogWork {
   }
 
   /**
-   * Reads entries back for a slow follower, or to be applied; none if they have been compacted away
-   * meanwhile.
+   * Reads entries from the log, to be sent to a slow follower or applied here. The result has no
+   * entries if they have been compacted away meanwhile.
    */
   public Input page(Page page) {
     long previous = page.from() - 1;
@@ -239,7 +239,7 @@ public final class LogWork {
     }
   }
 
-  /** The bytes written to the log; any thread. */
+  /** The bytes written to the log. Any thread may call this. */
   public long writtenBytes() {
     return wal.writtenBytes();
   }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot, if any, that has arrived but is not installed yet (C15). First the core accepts or
- * rejects it, then the log records it, and then the state machine installs it before applying later
- * entries.
+ * rejects the snapshot, then the log records it, and then the state machine installs it before
+ * applying later entries.
  */
 @OnLane("raft")
 public final class PendingInstall {

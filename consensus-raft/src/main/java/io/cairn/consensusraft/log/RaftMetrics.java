@@ -13,7 +13,7 @@ public final class RaftMetrics {
   public final Histogram logSyncs = Histogram.ofSeconds(0.001, 14);
   public final LongAdder lateHeartbeats = new LongAdder();
 
-  /** Reports the values, together with those that the caller passes. */
+  /** Reports the counters, together with the values that the caller passes. */
   public void collect(MetricSink sink, int pendingProposals, long logBytes) {
     sink.gauge("etcd_server_proposals_pending", "Proposals of this member that are in flight.")
         .add(pendingProposals);

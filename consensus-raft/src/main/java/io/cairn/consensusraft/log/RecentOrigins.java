@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The origins of the newest log entries, which the log does not store. A follower that lags behind
- * the entries in the leader's memory is sent entries that were read back. Without their origins it
- * could not respond to the clients that proposed them.
+ * the entries in the leader's memory is sent entries that were read from disk. Without their
+ * origins the follower could not respond to the clients that proposed them.
  */
 @OnLane("log")
 final class RecentOrigins {

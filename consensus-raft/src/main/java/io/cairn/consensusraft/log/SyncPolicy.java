@@ -10,8 +10,8 @@ import java.util.Arrays;
  * Decides from the durations of syncs whether several should be in flight.
  *
  * <p>With one sync at a time, a write waits for the sync in flight and then for its own.
- * Overlapping them avoids the first wait. That pays only on a slow disk, and only if the disk works
- * on several syncs at once. This class measures both, and assumes neither.
+ * Overlapping syncs avoids the first wait. That helps only on a slow disk, and only if the disk
+ * works on several syncs at once. This class measures whether both conditions hold.
  */
 @OnLane("raft")
 final class SyncPolicy {
@@ -28,12 +28,12 @@ final class SyncPolicy {
   private static final long GAP_NANOS_MIN = 700_000;
 
   /**
-   * The number of gaps in the duration of one sync. A write waits for at most one gap before its
-   * own sync begins.
+   * The duration of one sync divided by this number is the gap between the starts of two syncs. A
+   * write waits for at most one gap before its own sync begins.
    */
   private static final int GAPS_PER_SYNC = Wal.SYNCS_MAX - 1;
 
-  /** How long syncs stay serial after overlapping has made them slower. */
+  /** How long syncs stay serial after overlapping them has proved slower. */
   static final long RETRY_NANOS = 10_000_000_000L;
 
   static final int WINDOW = 31;

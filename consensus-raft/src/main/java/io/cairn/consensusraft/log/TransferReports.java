@@ -11,7 +11,7 @@ import io.cairn.consensusraft.wire.ChangeFormat;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Reports the outcome of transfers to the inbox. */
+/** Reports the outcome of snapshot transfers to the inbox. */
 @ThreadSafe
 public final class TransferReports implements SnapshotOutcomes {
   private final Inbox inbox;

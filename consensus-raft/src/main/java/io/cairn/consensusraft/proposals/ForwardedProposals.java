@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Proposals that other members forward to this one as the leader of a term.
+ * Proposals that other members forward to this member while it is the leader.
  *
  * <p>Each member numbers its proposals and sends each number once. A number that is not higher than
  * the last one is ignored without a response, because the outcome of that proposal is uncertain. So
@@ -33,7 +33,7 @@ public final class ForwardedProposals {
   private final int payloadBytesMax;
   private final long recoveredTerm;
 
-  // One window for each member that has ever forwarded a proposal.
+  // The next expected sequence number of each member that has ever forwarded a proposal.
   private final TreeMap<Long, Window> windows = new TreeMap<>();
 
   /**

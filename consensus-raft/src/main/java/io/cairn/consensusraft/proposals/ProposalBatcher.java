@@ -18,16 +18,19 @@ import java.util.List;
  * Collects proposals into batches for the core.
  *
  * <p>Even a small batch costs every member messages, wake-ups and a sync, which is most of the cost
- * of a proposal under load. So while {@link #BATCHES_MAX} batches are not committed yet, the next
- * one waits until one of those is committed, until it has {@link Inbox#BATCH_BYTES_ENOUGH}, or
- * until a tick has passed. A single caller never waits, and under load a batch becomes as large as
- * the proposals of a fraction of a round trip.
+ * of a proposal under load. So while {@link #BATCHES_MAX} batches are uncommitted, the next batch
+ * waits. It waits until an earlier batch is committed, until it holds {@link
+ * Inbox#BATCH_BYTES_ENOUGH} bytes, or until a tick has passed. A single caller never waits, and
+ * under load a batch collects the proposals that arrive during a fraction of a round trip.
  */
 @OnLane("raft")
 public final class ProposalBatcher {
   private static final int BATCHES_MAX = 3;
 
-  /** While syncs overlap, a batch that waited for a commit would miss the next sync. */
+  /**
+   * The limit on uncommitted batches while syncs overlap. It is higher, because a batch that waited
+   * for a commit would miss the next sync.
+   */
   private static final int OVERLAPPING_BATCHES_MAX = 32;
 
   private int batchesMax = BATCHES_MAX;

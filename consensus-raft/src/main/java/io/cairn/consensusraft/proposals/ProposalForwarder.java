@@ -23,18 +23,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The proposals that this process has forwarded to the leader of a term.
  *
- * <p>Each proposal is sent once, to one leader, under its own number, by which it is recognized
- * when its entry comes back. The terms of the log never decrease: once an entry of a later term is
- * committed, no further entry of an earlier term will be. A proposal that was sent in an earlier
- * term and has not come back by then is certainly lost. The exception is a proposal whose entry may
- * have come back without its origin.
+ * <p>Each proposal is sent once, to one leader, with a unique number. The number identifies the
+ * proposal when the leader replicates its entry to this member. The terms of the log never
+ * decrease: once an entry of a later term is committed, no further entry of an earlier term will
+ * be. A proposal that was sent in an earlier term and whose entry has not arrived by then is
+ * certainly lost. The exception is a proposal whose entry may have arrived without its origin.
  */
 @OnLane("raft")
 public final class ProposalForwarder {
   private static final int FORWARD_BYTES = 512 << 10;
   private static final int FORWARD_COUNT = 1024;
 
-  // The maximum unacknowledged bytes, which fit within the limit of the leader's receiver.
+  // The maximum number of unacknowledged bytes. It is below the limit of the leader's receive
+  // queue.
   private static final long WINDOW_BYTES = PeerMessageReceiver.WAITING_BYTES_MAX / 2;
   private static final int WINDOW_COUNT = 8192;
 
@@ -68,10 +69,10 @@ public final class ProposalForwarder {
   private long windowBytes;
   private int windowCount;
 
-  /** The term of the last entry that was handed out for applying. */
+  /** The term of the last entry that was passed to the state machine. */
   private long handedOutTerm;
 
-  /** A forwarder for restart {@code boot} of member {@code self}. */
+  /** Creates a forwarder for member {@code self}, whose restart count is {@code boot}. */
   public ProposalForwarder(Peers peers, long self, long boot) {
     this.peers = peers;
     this.self = self;

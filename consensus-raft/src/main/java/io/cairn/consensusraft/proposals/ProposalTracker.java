@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposals of this process that have no outcome yet. All of them count in the bound of the
+ * The proposals of this process that have no outcome yet. All of them count toward the limit of the
  * inbox.
  *
  * <table>
@@ -37,13 +37,12 @@ import org.jspecify.annotations.Nullable;
  *     member leads; dropped at its deadline</td></tr>
  * <tr><td>held: refused temporarily</td><td>waiting, at the next tick or change of leader</td></tr>
  * <tr><td>sent to the leader of a term ({@link ProposalForwarder})</td><td>applied, when its entry
- *     comes; held, when that leader refuses; waiting, when an entry of a later term is committed
- *     and the proposal's entry has not arrived; dropped with an unknown outcome at its
- *     deadline</td></tr>
+ * arrives; held, when that leader refuses; waiting, when an entry of a later term is committed and
+ * the proposal's entry has not arrived; dropped with an unknown outcome at its deadline</td></tr>
  * <tr><td>in the local log (the core holds it)</td><td>applied; displaced, when another leader's
  *     entry replaces it; dropped with an unknown outcome at its deadline</td></tr>
- * <tr><td>displaced</td><td>applied, when a leader brings it back; dropped as certainly lost, when
- *     another entry is committed at its index</td></tr>
+ * <tr><td>displaced</td><td>applied, when a leader restores its entry; dropped as certainly lost,
+ * when another entry is committed at its index</td></tr>
  * </table>
  */
 @OnLane("raft")
@@ -62,7 +61,10 @@ public final class ProposalTracker {
   private final Deque<PendingProposal> waiting = new ArrayDeque<>();
   private final Deque<PendingProposal> held = new ArrayDeque<>();
 
-  /** The deadlines of the proposals in the present step of the core, which may refuse them. */
+  /**
+   * The deadlines of the proposals that were passed to the current step of the core. They are kept
+   * because the core may refuse the proposals.
+   */
   private final IdentityHashMap<Object, Long> unparked = new IdentityHashMap<>();
 
   private final List<Displaced> displaced = new ArrayList<>();
@@ -148,8 +150,8 @@ public final class ProposalTracker {
   }
 
   /**
-   * The proposal of an entry that is handed out for applying; to be called for each entry, in
-   * order.
+   * Returns the proposal of an entry that is passed to the state machine. Call this for each entry,
+   * in order.
    */
   public @Nullable Object originOf(Entry entry) {
     Object origin = entry.origin();
@@ -186,7 +188,10 @@ public final class ProposalTracker {
     held.clear();
   }
 
-  /** Forwards waiting proposals to the leader, if it is another member and its window has room. */
+  /**
+   * Forwards waiting proposals to the leader, if it is another member and the limit on forwarded
+   * proposals allows it.
+   */
   public void dispatch() {
     if (waiting.isEmpty()) {
       return;

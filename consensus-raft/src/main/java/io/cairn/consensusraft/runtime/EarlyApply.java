@@ -14,7 +14,10 @@ import java.util.List;
  */
 @OnLane("raft")
 final class EarlyApply {
-  /** Entries stay in memory until they are durable. Beyond this weight, they wait for the disk. */
+  /**
+   * Entries stay in memory until they are durable. Beyond this many bytes, further entries are
+   * applied only after they are durable.
+   */
   private static final int UNLOGGED_BYTES_MAX = 4 << 20;
 
   private final RaftCore core;
@@ -27,7 +30,10 @@ final class EarlyApply {
     this.machine = machine;
   }
 
-  /** Adds an input for the core if the state machine's consent has changed. */
+  /**
+   * Adds an input for the core if the state machine has started or stopped accepting entries that
+   * are not yet durable on this member.
+   */
   void addConsent(List<Input> inputs) {
     if (isAllowed != machine.appliesBeforeLogged()) {
       isAllowed = !isAllowed;

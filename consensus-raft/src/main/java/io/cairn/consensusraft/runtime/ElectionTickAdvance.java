@@ -17,11 +17,11 @@ import java.util.List;
 /**
  * Shortens the first election timeout after a start.
  *
- * <p>A started member waits one to two election timeouts for a leader. Once it is connected with a
- * majority, most of that wait is useless, because a leader among them would send a heartbeat soon.
- * The rest of the shortest timeout is then skipped except for two ticks, as in etcd. This happens
- * once after each start: later elections follow a leader that may be alive. The random part of the
- * timeout stays, so that members that start together do not campaign together.
+ * <p>A started member waits one to two election timeouts for a leader. Once it is connected to a
+ * majority, most of that wait is useless, because a leader in that majority would send a heartbeat
+ * soon. The rest of the shortest timeout is then skipped except for two ticks, as in etcd. This
+ * happens once after each start: in later elections, the previous leader may still be alive. The
+ * random part of the timeout stays, so that members that start together do not campaign together.
  */
 @OnLane("raft")
 final class ElectionTickAdvance {
@@ -31,8 +31,8 @@ final class ElectionTickAdvance {
   private final RaftCore core;
 
   /**
-   * The number of ticks without a leader after which only {@link #TICKS_LEFT} ticks of the shortest
-   * election timeout remain.
+   * After this many ticks without a leader, only {@link #TICKS_LEFT} ticks of the shortest election
+   * timeout are left.
    */
   private final int silentTicks;
 

@@ -8,7 +8,7 @@ package io.cairn.consensusraft.runtime;
  * With a small heap, slow connections to two followers could fill the heap.
  *
  * @param inflightBytes sent to one follower and not acknowledged
- * @param pendingBytes proposals that a leader has not handed out for applying
+ * @param pendingBytes proposals that a leader has not passed to the state machine
  * @param backlogBytes entries whose content stays in memory until the member applies them; entries
  *     in flight from the leader are additional
  */

@@ -90,8 +90,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
   // Written once by start(); until then requests wait in the inbox.
   private volatile @Nullable RaftLoop loop;
 
-  // The evidence about this member's directory for its peers. Written once by start(), read by the
-  // network.
+  // The history of this member's data directory, which is sent to its peers. Written once by
+  // start(), read by the network.
   private volatile Bytes evidence = Bytes.EMPTY;
 
   // Written once by start(), read by any thread.
@@ -160,8 +160,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   /**
-   * Whether the member whose data directory {@code disk} holds may have met other members, which
-   * then rely on the entries that its log has acknowledged. The member must not be running.
+   * Whether the member that owns the data directory on {@code disk} may have had contact with other
+   * members. If so, they rely on the entries that its log has acknowledged. The member must not be
+   * running.
    */
   public static boolean hasMetOthers(Disk disk) throws IOException {
     return new PeerIncarnationsFile(disk, DIRECTORY).mayKnowOthers();
@@ -170,7 +171,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   /**
    * Creates the log of a member whose state was restored from a backup, so that its state machine
    * is at {@code point} without having applied an entry. The log begins after that point, so
-   * members that join later receive a snapshot. Durable when this returns.
+   * members that join later receive a snapshot. The log is durable when this method returns.
    *
    * @param options only the ids are used
    * @throws ConsensusException if a log exists already, or it cannot be written
@@ -297,7 +298,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             scheduler.lane("wal-segments"),
             events,
             records.committed());
-    // Without a state, the log has the only record of the directories that members are bound to.
+    // If the state machine has lost its state, only the log records the directories that members
+    // are bound to.
     records.know(Objects.requireNonNullElse(opened.found().configuration(), Configuration.EMPTY));
     SnapshotFetch fetch =
         new SnapshotFetch(
@@ -311,7 +313,10 @@ public final class RaftConsensus implements Consensus, MetricSource {
     return fetch.begin();
   }
 
-  /** Records this run, presents its evidence to peers, and accepts their messages. */
+  /**
+   * Records this start of the process, publishes the directory's history to peers, and begins to
+   * accept their messages.
+   */
   private void meetPeers(PeerIncarnations records, long lastIndex, long commit) {
     PeerIncarnations.Run run =
         new PeerIncarnations.Run(options.boot(), rng.split("run").next() | 1);
@@ -434,7 +439,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     }
   }
 
-  /** Terminates the process, unless the owner of this engine takes over. */
+  /** Reports the loss of the log. The process exits unless the registered handler takes over. */
   private ConsensusException reportLoss(IncarnationGuard.Refused refusal) {
     String message = IncarnationGuard.refused(options.memberId());
     ConsensusException loss = ConsensusException.logLost(message, refusal);

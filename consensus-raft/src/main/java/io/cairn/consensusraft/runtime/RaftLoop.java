@@ -46,9 +46,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A put of a single member takes this path: the inbox is drained; the core appends; the log is
  * written and synced; the core commits; the state machine applies, publishes and responds. All of
- * that happens in one {@link #drain} on one thread, while new arrivals form the next batch. With
- * other members, their messages are sent first, and log and state machine work on separate lanes
- * while this one continues.
+ * that happens in one {@link #drain} on one thread, while new arrivals form the next batch. If
+ * there are other members, the messages to them are sent first. The log and the state machine then
+ * work on separate lanes while the raft lane continues.
  *
  * <p>The obligations to the core (O1-O3, O6) are kept by {@code DurableOutbox}, by {@code
  * LogPipeline}, which gets its work in the order of the effects, and by {@code EarlyApply}.
@@ -93,8 +93,8 @@ final class RaftLoop {
   private long notifiedLeader;
 
   /**
-   * Set once the transfer of leadership before a stop is over: pending work is completed, and no
-   * new work begins.
+   * Set when the member is stopping and any leadership transfer has finished. Pending work is then
+   * completed, and no new work begins.
    */
   private boolean closing;
 
@@ -219,9 +219,9 @@ final class RaftLoop {
   }
 
   /**
-   * Decides which events need not wake the lane: apply results if no entries are queued, proposals
-   * while a batch is forming, and reads while a round is in flight. While the member is stopping,
-   * every event wakes the lane.
+   * Decides which events need not wake the lane. These are results from the state machine if no
+   * entries are queued, proposals while a batch is forming, and reads while a read-index round is
+   * in flight. While the member is stopping, every event wakes the lane.
    */
   private void rest() {
     boolean mayDefer = stopping == null;
@@ -276,12 +276,12 @@ final class RaftLoop {
     return stopped;
   }
 
-  /** Reports the loop's counters; any thread. */
+  /** Reports the loop's counters. Any thread may call this. */
   void collect(MetricSink sink) {
     reads.collect(sink);
   }
 
-  /** The published status; its accessors are for any thread. */
+  /** The published status. Any thread may call its accessors. */
   StatusPublisher statusPublisher() {
     return statusPublisher;
   }
@@ -429,7 +429,7 @@ final class RaftLoop {
       ReadWaiters.Group group = (ReadWaiters.Group) read.origin();
       reads.complete(group, read.index());
     }
-    if (!closing) { // A stopping member leaves stored entries for its next run to apply.
+    if (!closing) { // A stopping member does not read entries from disk until it has restarted.
       for (Effects.Page page : effects.pages()) {
         logPipeline.onLog(() -> log.page(page));
       }

@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait for a read index. All that arrive in one drain share one request to the core.
+ * Callers that wait for a read index. All callers that the raft lane takes from the inbox at once
+ * share one request to the core.
  */
 @OnLane("raft")
 final class ReadWaiters {
@@ -100,7 +101,7 @@ final class ReadWaiters {
     }
   }
 
-  /** Reports the number of failed reads; any thread. */
+  /** Reports the number of failed reads. Any thread may call this. */
   void collect(MetricSink sink) {
     sink.counter("etcd_server_read_indexes_failed_total", "Read index requests that failed.")
         .add(failed.sum());

@@ -7,11 +7,11 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 
 /**
- * Detects a leader whose log stays far behind those of a majority of other members.
+ * Detects a leader whose own log is persistently synced much later than the logs of a majority.
  *
- * <p>While its log is behind, every commit needs all of the other members of a quorum, and
- * membership changes wait for its disk. A disk that is becoming slow may also stop altogether. A
- * disk that is as slow as the others is not detected, because a transfer would gain nothing.
+ * <p>While the leader's log lags, every commit needs a full quorum of other members, and membership
+ * changes wait for the leader's disk. A disk that is becoming slow may also stop altogether. A disk
+ * that is as slow as the others is not detected, because a leadership transfer would gain nothing.
  */
 @OnLane("raft")
 final class SlowDiskWatch {
@@ -21,12 +21,15 @@ final class SlowDiskWatch {
    */
   private static final long LAG_NANOS = 20_000_000;
 
-  /** Ticks are counted instead of time, so that a pause of the process does not count. */
+  /**
+   * The number of ticks for which the disk must stay slow. Ticks are counted instead of time, so
+   * that a pause of the process does not count.
+   */
   static final int SLOW_TICKS = 50;
 
   /**
-   * The minimum number of ticks between two transfers. A transfer that fails blocks writes for a
-   * while.
+   * The minimum number of ticks between two leadership transfers. A transfer that fails blocks
+   * writes for a while.
    */
   private static final int REST_TICKS = 600;
 

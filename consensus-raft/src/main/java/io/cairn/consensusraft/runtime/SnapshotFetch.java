@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
  * Consensus#fetchSnapshot}). It runs in place of {@link RaftLoop}, so the other members treat this
  * member as if it were down.
  *
- * <p>The member does not know its cluster without a state. The other members connect to it, and
- * their heartbeats show which one leads.
+ * <p>Without its state, the member does not know the other members. The other members connect to
+ * it, and their heartbeats show which one leads.
  */
 @OnLane("raft")
 final class SnapshotFetch implements SnapshotOutcomes {
-  /** A connected leader that ignores this many requests is taken for an older release. */
+  /** A connected leader that ignores this many requests is assumed to run an older release. */
   private static final int IGNORED_REQUESTS_MAX = 15;
 
   /** The member's parts that a fetch uses. */
@@ -64,7 +64,10 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private boolean stopped;
   private int ticksUntilRequest;
 
-  /** The heartbeat with the highest term since the last request was due. */
+  /**
+   * The header of the heartbeat with the highest term that has arrived since the last snapshot
+   * request was due.
+   */
   private Message.@Nullable Header leader;
 
   private long asked;

@@ -27,12 +27,13 @@ final class StatusPublisher {
    */
   private long commitWithOtherVoters;
 
-  /** The published configuration, in the forms of the core and of the SPI. */
+  /** The published configuration, both as the core's type and as the SPI's type. */
   private Configuration published;
 
   private io.cairn.spi.consensus.Configuration publishedConfiguration;
 
-  // Written by the raft lane, read by any thread; not combined with other fields.
+  // Written by the raft lane, read by any thread. Readers do not need it to be consistent with
+  // other fields.
   private volatile long readable = Consensus.NO_INDEX;
   private volatile ConsensusStatus status;
 
@@ -49,17 +50,17 @@ final class StatusPublisher {
             Leadership.NONE, core.role().commit(), core.applied(), publishedConfiguration);
   }
 
-  /** See {@link Consensus#tryReadIndex}; any thread. */
+  /** See {@link Consensus#tryReadIndex}. Any thread may call this. */
   long readable() {
     return readable;
   }
 
-  /** See {@link Consensus#status}; any thread. */
+  /** See {@link Consensus#status}. Any thread may call this. */
   ConsensusStatus status() {
     return status;
   }
 
-  /** See {@link Consensus#acknowledgedIndex}; any thread. */
+  /** See {@link Consensus#acknowledgedIndex}. Any thread may call this. */
   long acknowledged(long member) {
     long[] known = acknowledged;
     for (int i = 0; i < known.length; i += 2) {
@@ -71,8 +72,9 @@ final class StatusPublisher {
   }
 
   /**
-   * Publishes the indexes that other members have acknowledged. Once a tick is often enough, unless
-   * there are learners: whether one can be promoted depends on the newest entries.
+   * Publishes the indexes that other members have acknowledged. One update per tick is sufficient
+   * unless there are learners, because whether a learner can be promoted depends on the newest
+   * entries.
    */
   void updateAcknowledged() {
     boolean leads = core.role().kind() == RoleKind.LEADER;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The shell around the core: it alone knows lanes, time and files, and drives the core as {@code
+ * The runtime around the Raft core. It handles lanes, time and files, and drives the core as {@code
  * io.cairn.spi.consensus} requires.
  *
  * <p>All events enter through one {@code Inbox}, which the raft lane drains at once: the events

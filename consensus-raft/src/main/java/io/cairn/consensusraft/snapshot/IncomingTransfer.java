@@ -22,7 +22,7 @@ final class IncomingTransfer {
   /** The number of the next part. */
   long next;
 
-  /** Whether the snapshot is complete and belongs to the raft lane. */
+  /** Whether the snapshot is complete and has been passed to the raft lane. */
   boolean handedOver;
 
   long lastNewsNanos;

@@ -7,12 +7,12 @@ import io.cairn.spi.consensus.SnapshotSink;
 /**
  * A snapshot that has arrived completely and was checked.
  *
- * @param transfer the number of its transfer
+ * @param transfer the ID of its transfer
  * @param from its sender
  * @param incarnation the incarnation of the sender's directory
  * @param term the term that the sender leads
  * @param point the log position of its state
- * @param sink installs it
+ * @param sink installs the snapshot
  */
 public record ReceivedSnapshot(
     long transfer,

@@ -26,6 +26,6 @@ public interface SnapshotOutcomes {
   /** Called when {@code member} has responded to {@link SnapshotTransfers#request}. */
   default void noted(long member) {}
 
-  /** The snapshot's metadata for a state at that point. */
+  /** Returns the snapshot metadata for the state at {@code point}. */
   SnapshotPoint describe(AppliedPoint point);
 }

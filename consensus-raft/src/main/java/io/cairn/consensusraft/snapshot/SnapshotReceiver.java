@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Receives snapshots, one at a time. A transfer from the leader of a later term replaces an earlier
- * transfer. A complete snapshot belongs to the raft lane and can no longer be aborted.
+ * transfer. A complete snapshot is passed to the raft lane, and its transfer can no longer be
+ * aborted.
  */
 @OnLane("snapshot")
 final class SnapshotReceiver {
@@ -47,7 +48,8 @@ final class SnapshotReceiver {
   void onBegin(Frame frame, SnapshotMessage.Begin begin) {
     IncomingTransfer current = incomingTransfer;
     if (current != null && current.transfer == begin.transfer()) {
-      // The part is a repetition, because its acknowledgement was lost or is still in flight.
+      // The sender has resent this part, because its acknowledgement was lost or is still in
+      // flight.
       snapshotMessenger.send(
           frame.from(), new SnapshotMessage.Ready(begin.transfer(), current.resumeFrom));
       return;

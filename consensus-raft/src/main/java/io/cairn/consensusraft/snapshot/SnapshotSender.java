@@ -18,13 +18,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outgoing snapshots: at most {@link #SENDING_MAX}, each with at most {@link
- * #UNACKNOWLEDGED_MAX} parts in flight, together at the rate of {@link TransferThrottle}. If the
- * state grows about as fast as it is sent, the snapshot is sent at full speed.
+ * Sends snapshots, at most {@link #SENDING_MAX} at a time. Each has at most {@link
+ * #UNACKNOWLEDGED_MAX} parts in flight, and {@link TransferThrottle} limits their combined rate. If
+ * the state grows about as fast as it is sent, the snapshot is sent at full speed.
  *
- * <p>A transfer begins with the receiver's request for a position; then each acknowledgement makes
- * room for further parts. Unacknowledged parts are sent again, and a receiver that has vanished is
- * abandoned. The leader is notified and decides whether to begin again.
+ * <p>A transfer begins when the receiver names the position to start from. Each acknowledgement
+ * then allows further parts to be sent. Unacknowledged parts are sent again, and a receiver that
+ * has vanished is abandoned. The leader is notified and decides whether to begin again.
  */
 @OnLane("snapshot")
 final class SnapshotSender {
@@ -32,8 +32,8 @@ final class SnapshotSender {
   static final int UNACKNOWLEDGED_MAX = 8;
 
   /**
-   * The maximum unacknowledged bytes. Only parts with large values reach this limit, since each
-   * part holds at least one record. Beyond it, the network's queues would drop frames.
+   * The maximum unacknowledged bytes. A part holds at least one record, so large values can make
+   * parts big enough to reach this limit. Beyond the limit, the network's queues would drop frames.
    */
   static final long UNACKNOWLEDGED_BYTES_MAX = 8 << 20;
 

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
  * to them on their lane, and checks their transfers for timeouts as long as there are any.
  *
  * <p><b>Bounds.</b> One snapshot comes in at a time and {@link SnapshotSender#SENDING_MAX} go out,
- * each with at most {@link SnapshotSender#UNACKNOWLEDGED_MAX} parts in flight, which is less than
- * the network queues.
+ * each with at most {@link SnapshotSender#UNACKNOWLEDGED_MAX} parts in flight. The network's queues
+ * hold more than that.
  */
 @ThreadSafe
 public final class SnapshotTransfers {
@@ -101,7 +101,10 @@ public final class SnapshotTransfers {
     });
   }
 
-  /** Asks {@code leader} for a snapshot. It ignores the request if it is already sending one. */
+  /**
+   * Asks {@code leader} for a snapshot. The leader ignores the request if it is already sending a
+   * snapshot to this member.
+   */
   public void request(long leader) {
     snapshotMessenger.send(leader, new SnapshotMessage.Wanted(0));
   }

@@ -4,8 +4,8 @@ package io.cairn.consensusraft.snapshot;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Limits the rate of all outgoing snapshots together. Time that a part takes to produce counts
- * towards its share.
+ * Limits the rate of all outgoing snapshots together. The time that it takes to produce a part is
+ * deducted from the pause after that part.
  */
 @OnLane("snapshot")
 final class TransferThrottle {

@@ -10,8 +10,8 @@
  * begin again, with any leader, and resumes from the receiver's position. docs/cluster-protocol.md
  * has the messages.
  *
- * <p>The package never looks into a part and knows nothing of logs and terms, except that a leader
- * of a later term replaces an earlier one. Start reading at {@link
+ * <p>The package never interprets a part. It knows nothing of logs and terms, except that a
+ * transfer from the leader of a later term replaces an earlier transfer. Start reading at {@link
  * io.cairn.consensusraft.snapshot.SnapshotTransfers}.
  */
 @NullMarked

@@ -17,7 +17,8 @@ final class BatchWriter {
   private int frames;
 
   BatchWriter(int initialBytes) {
-    // Only frames make the buffer grow, so the headers before the first one must fit.
+    // The buffer grows only when a frame is added, so it must initially fit the headers that
+    // precede the first frame.
     buffer = allocate(Math.max(initialBytes, WalFormat.FIRST_BATCH + WalFormat.BATCH_HEADER_BYTES));
   }
 

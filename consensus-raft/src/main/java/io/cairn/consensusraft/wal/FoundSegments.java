@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments found when a log is opened, with their files open. The segments in use have
- * consecutive numbers. Later segments are preallocated, and segments before a gap are obsolete.
+ * The segments that were found when the log was opened. Their files are open. The segments in use
+ * have consecutive numbers. Later segments are preallocated, and segments before a gap are
+ * obsolete.
  */
 final class FoundSegments implements AutoCloseable {
   private final Disk disk;
@@ -89,13 +90,14 @@ final class FoundSegments implements AutoCloseable {
   }
 
   /**
-   * Finds missing segments. Segments before a missing segment are left over: they were being
-   * recycled together with it when a crash interrupted the recycling. The remaining records decide
+   * Finds missing segments. Segments before a missing segment are leftovers: a crash interrupted
+   * their recycling after the missing segment had been recycled. The remaining records decide
    * whether the missing segments had been compacted away.
    *
-   * <p>Segments are prepared in order, each durable before the next, and the log never recycles the
-   * one that it writes to. So a missing segment before a prepared one had been in use. If the
-   * newest segments are all missing, the last remaining one is marked as continued.
+   * <p>Segments are prepared in order, and each is durable before the next is prepared. The log
+   * never recycles the segment that it writes to. So if a segment is missing before a prepared
+   * segment, the missing segment had been in use. If the newest segments are all missing, the last
+   * remaining one is marked as continued.
    */
   private void passGap() throws IOException {
     long newest = used.isEmpty() ? 0 : used.lastKey();

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param cutIndex the last index that was compacted away
  * @param cutTerm the term of the entry at {@code cutIndex}
  * @param lastIndex the last index in the log, {@code cutIndex} if there is none
- * @param configuration the newest recorded membership, of which only the incarnations are used,
- *     since the state machine has newer members; null if none was recorded
+ * @param configuration the newest recorded membership, or null if none was recorded. Only its
+ *     incarnations are used, because the state machine has a newer member list
  * @param entries the entries after the requested index; the last ones may lack their content, which
  *     stays on disk
  * @param bindings all entries of kind BINDING, at any index

@@ -19,7 +19,7 @@ final class Replay {
   private final List<Entry> entries = new ArrayList<>();
   private final List<Entry> bindings = new ArrayList<>();
 
-  /** The weight of the entries with their content. */
+  /** The size in bytes of the collected entries whose content is in memory. */
   private long contentBytes;
 
   private HardState hardState = HardState.INITIAL;
@@ -30,10 +30,10 @@ final class Replay {
   private @Nullable Configuration configuration;
 
   /**
-   * An empty log, which collects the entries after {@code after}.
+   * Creates an empty replay, which collects the entries after {@code after}.
    *
-   * @param contentBytesMax commands beyond this many bytes are collected without their content,
-   *     which would fill a small heap
+   * @param contentBytesMax commands beyond this many bytes are collected without their content, so
+   *     that they do not fill a small heap
    */
   Replay(long after, long contentBytesMax) {
     this.after = after;
@@ -84,10 +84,11 @@ final class Replay {
         runs.clear();
         entries.clear();
         contentBytes = 0;
-        // The snapshot's configuration has the committed bindings. The others were never committed.
+        // The snapshot's configuration has the committed bindings. All other bindings were never
+        // committed.
         bindings.clear();
       }
-      case WalFormat.SEAL -> {} // The batch header has supplied the durable position.
+      case WalFormat.SEAL -> {} // The batch header holds the durable position.
       default -> throw new IllegalStateException("unknown kind of frame " + kind);
     }
   }

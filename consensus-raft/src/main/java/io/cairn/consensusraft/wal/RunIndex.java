@@ -9,8 +9,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A coarse index of the log: consecutive runs of entries, each of which begins with a batch of a
- * segment. Reading an entry scans from the beginning of its run.
+ * A coarse index of the log: the entries are divided into consecutive runs, and each run begins at
+ * a batch in a segment. Reading an entry scans from the beginning of its run.
  */
 final class RunIndex {
   // This size is a compromise. One run per batch would create too many runs under a single busy

@@ -39,7 +39,10 @@ final class SegmentPreparer {
    */
   private static final int CHUNK_BYTES = 1 << 20;
 
-  /** Shared, because a direct buffer keeps its memory until the next garbage collection. */
+  /**
+   * The buffer is shared, because a direct buffer keeps its memory until the next garbage
+   * collection.
+   */
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
   private final Disk disk;
@@ -136,7 +139,10 @@ final class SegmentPreparer {
     });
   }
 
-  /** Closes the prepared segments. Work that remains on the background lane moves no more files. */
+  /**
+   * Closes the prepared segments. Tasks that are still queued on the background lane no longer
+   * rename files.
+   */
   void close() throws IOException {
     synchronized (making) {
       closed = true;
@@ -177,8 +183,8 @@ final class SegmentPreparer {
       if (closed) {
         continue; // The next start recycles this segment during recovery.
       }
-      // One spare beyond the prepared segments is enough: the log is compacted about as fast as it
-      // grows.
+      // One spare file in addition to the prepared segments is enough: the log is compacted about
+      // as fast as it grows.
       if (spares.size() + renamed.size() > options.readyMin()) {
         disk.remove(segment.path());
       } else {
@@ -190,8 +196,9 @@ final class SegmentPreparer {
       // segments and those in use.
       disk.syncDirectory(options.directory());
     }
-    // This must follow the sync. Until the new names are durable, a crash may restore the old
-    // names. Those segments would then lack their headers, because reusing a spare overwrites them.
+    // Make the files available for reuse only after the sync. Until the new names are durable, a
+    // crash may restore the old names. Those segments would then lack their headers, because
+    // reusing a file overwrites its headers.
     spares.addAll(renamed);
   }
 
@@ -220,7 +227,7 @@ final class SegmentPreparer {
     for (String spare = spares.poll(); spare != null; spare = spares.poll()) {
       try (DiskFile file = disk.open(spare)) {
         if (file.size() == options.segmentBytes()) {
-          // Old batches may remain: their checksums are salted with another sequence.
+          // Old batches may remain: their checksums are salted with another sequence number.
           zero(file, WalFormat.FIRST_BATCH);
           return spare;
         }

@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.LongAdder;
  * Everything before a completed sync survives a power failure; everything since may be lost, but
  * only from the end.
  *
- * <p><b>Threads.</b> One at a time, the log lane. <b>Failure.</b> An {@link IOException} is final:
- * the content of the disk is unknown, and the process must exit.
+ * <p><b>Threads.</b> One thread at a time, the log lane. <b>Failure.</b> An {@link IOException} is
+ * fatal: the content of the disk is unknown, and the process must exit.
  */
 @OnLane("log")
 public final class Wal implements AutoCloseable {
@@ -54,7 +54,10 @@ public final class Wal implements AutoCloseable {
   /** The segments in use, ascending. The last one is written to. */
   private final Deque<Segment> segments = new ArrayDeque<>();
 
-  /** Segments that were compacted away by a record that is not durable yet. */
+  /**
+   * Segments that a compaction has removed from the log. They are kept until the compaction's
+   * record is durable.
+   */
   private final List<Segment> obsolete = new ArrayList<>();
 
   /** Where the next write goes in the current segment; buffered bytes are not counted. */
@@ -135,7 +138,7 @@ public final class Wal implements AutoCloseable {
       long contentBytesMax)
       throws IOException {
     disk.createDirectories(options.directory());
-    // An earlier run of the process may have created names that are not durable yet.
+    // An earlier run of the process may have created directory entries that are not durable yet.
     int parent = options.directory().lastIndexOf('/');
     if (parent > 0) {
       disk.syncDirectory(options.directory().substring(0, parent));
@@ -186,14 +189,14 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Releases the entries of {@link #recovered}, once the caller has them: after a crash they can
-   * take tens of megabytes, and this object lives as long as the member.
+   * Releases the entries of {@link #recovered}, once the caller has them. After a crash the entries
+   * can take tens of megabytes, and this object lives as long as the member.
    */
   public void releaseRecovered() {
     recovered = recovered.withoutEntries();
   }
 
-  /** Buffers entries and hard state; durable after the next {@link #sync}. */
+  /** Buffers entries and hard state. They are durable after the next {@link #sync}. */
   public void append(Persist persist) throws IOException {
     SnapshotPoint snapshot = persist.snapshot();
     HardState state = persist.hardState();
@@ -336,7 +339,10 @@ public final class Wal implements AutoCloseable {
     return cutIndex;
   }
 
-  /** The last index before the newest segments that together have about {@code bytes}. */
+  /**
+   * The last index that precedes the log's tail of about {@code bytes} bytes. The tail consists of
+   * whole segments.
+   */
   public long endBefore(long bytes) {
     if (segments.isEmpty()) {
       return cutIndex;
@@ -358,7 +364,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Reads the entries from {@code from} on until {@code bytesMax} are exceeded, at least one.
+   * Reads the entries from {@code from} on until their size exceeds {@code bytesMax}. It returns at
+   * least one entry.
    *
    * @throws IllegalArgumentException if the log does not hold {@code from}
    */
@@ -371,7 +378,7 @@ public final class Wal implements AutoCloseable {
     return new WalReader(segments).read(runs.from(from), from, bytesMax);
   }
 
-  /** The bytes written since the log was opened; any thread. */
+  /** The bytes written since the log was opened. Any thread may call this. */
   public long writtenBytes() {
     return writtenBytes.sum();
   }
@@ -468,7 +475,8 @@ public final class Wal implements AutoCloseable {
     Position end = Position.NOWHERE;
     if (previous != null) {
       end = new Position(previous.sequence(), offset);
-      // Without the mark, a log that has lost its newest files would appear complete.
+      // Without this mark in the previous segment, a log that has lost its newest files would
+      // appear complete.
       SegmentHeader.markContinued(previous);
       // A segment may be used only if all before it are durable; otherwise a crash could leave a
       // gap.

@@ -47,7 +47,10 @@ final class WalFormat {
   static final int BASE = 17;
   static final int SNAPSHOT = 18;
 
-  /** A frame without content. It forms a seal, or pads a batch with its payload. */
+  /**
+   * The kind of frame that has no meaningful content. It marks the log as durable (a seal), or pads
+   * a batch.
+   */
   static final int SEAL = 19;
 
   static final String SUFFIX = ".wal";

@@ -101,7 +101,7 @@ final class WalReader {
     return target.flip();
   }
 
-  /** Collects consecutive entries from some index on, up to a weight. */
+  /** Collects consecutive entries from a given index on, up to a size limit. */
   private static final class EntryCollector implements BatchReader.Frames {
     private final List<Entry> entries = new ArrayList<>();
     private final long bytesMax;

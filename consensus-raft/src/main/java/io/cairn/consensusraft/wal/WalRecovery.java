@@ -14,9 +14,10 @@ import java.util.Map;
  * acknowledged.
  *
  * <p>The segments in use form a sequence without gaps, in which each segment records where the
- * previous segment ended. Prepared but unused segments follow them. Every later batch is searched
- * for evidence that a record had been durable, in unused segments as well: a segment whose headers
- * were lost must not be mistaken for an unused one.
+ * previous segment ended. Prepared but unused segments follow them. After an invalid record, all
+ * later batches are checked, because their headers show whether the record had been durable. Unused
+ * segments are searched too: a segment whose headers were lost must not be mistaken for an unused
+ * segment.
  */
 final class WalRecovery implements AutoCloseable {
   private final WalOptions options;
@@ -49,7 +50,7 @@ final class WalRecovery implements AutoCloseable {
     this.replay = new Replay(after, contentBytesMax);
   }
 
-  /** Reads everything; the accessors return the findings. */
+  /** Reads the whole log. Afterwards the accessors return the results. */
   RecoveredLog run() throws IOException {
     found.search();
     for (Segment segment : found.ready()) {
@@ -138,10 +139,10 @@ final class WalRecovery implements AutoCloseable {
   }
 
   /**
-   * Writes the recovered records again unless the log proves that they are durable. After a crash
-   * of the process alone, they may be in the file but not on the disk. After a failed sync, the
-   * operating system may consider pages clean that never reached the disk, so that only writing
-   * them again helps.
+   * Writes the recovered records again unless the log proves that they are durable. If only the
+   * process crashed, the records may be in the page cache but not on the disk. After a failed sync,
+   * the operating system may mark pages as clean although they never reached the disk. Another sync
+   * would skip those pages, so they must be written again.
    */
   private void writeAgain(Segment segment, int to) throws IOException {
     int from = claimedDurable.sequence() == segment.sequence() ? (int) claimedDurable.offset() : 0;
@@ -166,9 +167,9 @@ final class WalRecovery implements AutoCloseable {
     while (dirtyEnd > at && content.getLong(dirtyEnd - 8) == 0) {
       dirtyEnd -= 8;
     }
-    // A recycled segment has old batches after the end of the log, which are not a torn write.
-    // Overwrite everything up to the last batch written since the recycling, so that stale bytes
-    // cannot be mistaken for the next batch.
+    // A recycled segment has old batches after the end of the log; they do not indicate a torn
+    // write. Overwrite everything up to the last batch written since the recycling, so that stale
+    // bytes cannot be mistaken for the next batch.
     if (lastSign > at) {
       tornBytes += lastSign - at;
       overwrite(segment, at, Math.min(dirtyEnd, lastSign));

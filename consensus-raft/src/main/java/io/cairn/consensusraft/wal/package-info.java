@@ -8,10 +8,10 @@
  *
  * <h2>Files</h2>
  *
- * <p>The log is a sequence of segments of one size, {@code <sequence in 16 hex digits>.wal}. They
- * are written in full (with zeros), synced, renamed to their place and their directory synced long
- * before they are needed, and recycled when compacted away, so that taking one into use touches no
- * metadata.
+ * <p>The log is a sequence of segments of one size, {@code <sequence in 16 hex digits>.wal}. Long
+ * before a segment is needed, it is filled with zeros, synced and renamed, and its directory is
+ * synced. Starting to use a segment therefore changes no file-system metadata. Segments are
+ * recycled after compaction.
  *
  * <pre>
  * segment  = header, the same header again, batch...
@@ -27,8 +27,8 @@
  * <p>Numbers are little endian. A checksum is CRC-32C over the salt, the batch's offset and all
  * bytes of the batch up to the end of its frame: a frame is valid only at its own position and
  * after the records that precede it. The chain of a batch is the last checksum of the batch before
- * it. The salt follows from identity and sequence, so the former content of a recycled file is
- * never valid.
+ * it. The salt is derived from the log's identity and the segment's sequence number, so the former
+ * content of a recycled file is never valid.
  *
  * <h2>Invalid records</h2>
  *

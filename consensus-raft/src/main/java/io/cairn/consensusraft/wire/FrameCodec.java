@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Frames of the consensus channel: sender and receiver, then messages until the end. All messages
  * of a step to one member can share a frame.
  *
- * <p>Payloads are copied once into a frame, and not at all out of it: the result of {@link #decode}
- * shares the frame's array.
+ * <p>Payloads are copied once into a frame, and are not copied when the frame is decoded: the
+ * result of {@link #decode} shares the frame's array.
  */
 public final class FrameCodec {
   /** The version that this code writes, and the only one it reads. */
@@ -55,7 +55,8 @@ public final class FrameCodec {
   public record Frame(Sender sender, long to, List<PeerMessage> messages) {}
 
   /**
-   * The sender, with evidence that its data directory is complete.
+   * The sender, with the values from which the receiver checks that the sender's data directory is
+   * not outdated.
    *
    * @param id the member
    * @param incarnation the incarnation of its directory

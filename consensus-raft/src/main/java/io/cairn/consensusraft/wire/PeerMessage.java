@@ -14,7 +14,7 @@ public sealed interface PeerMessage {
    * Proposals for the leader of one term, in the order in which they were made, each sent once.
    *
    * @param term the only term in which they may enter the log
-   * @param boot the restart count of the sender, within which its proposals are numbered
+   * @param boot the restart count of the sender; proposals are numbered anew after each restart
    * @param firstSequence the number of the first proposal; the others follow without gaps
    */
   record Forward(long term, long boot, long firstSequence, List<Item> items)
@@ -30,7 +30,7 @@ public sealed interface PeerMessage {
   /** The receiver refuses a forwarded proposal, which will never enter the log. */
   record Refused(long boot, long sequence, Refusal reason) implements PeerMessage {}
 
-  /** Why a proposal was refused. The codes are sent: never renumber. */
+  /** Why a proposal was refused. The codes are part of the wire format and must never change. */
   enum Refusal {
     /** The receiver does not lead that term. */
     NOT_LEADER(1),

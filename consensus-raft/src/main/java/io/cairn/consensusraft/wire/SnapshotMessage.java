@@ -5,17 +5,19 @@ import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.spi.store.Bytes;
 
 /**
- * A message on the snapshot channel. Every transfer has a random number, drawn by its sender;
- * begin, parts and end are numbered from 0 within it.
+ * A message on the snapshot channel. Every transfer has a random ID that its sender chooses. Within
+ * a transfer, the begin, part and end messages are numbered from 0.
  */
 public sealed interface SnapshotMessage {
-  /** The number of its transfer. */
+  /** The ID of the transfer that this message belongs to. */
   long transfer();
 
   /** A member that has lost its state asks the leader for a snapshot. */
   record Wanted(long transfer) implements SnapshotMessage {}
 
-  /** The response to {@link Wanted}. It only shows that the leader's release knows the request. */
+  /**
+   * The response to {@link Wanted}. It only shows that the leader's release supports the request.
+   */
   record Noted(long transfer) implements SnapshotMessage {}
 
   /** The leader of {@code term} wants to send a snapshot. */
@@ -32,7 +34,7 @@ public sealed interface SnapshotMessage {
   /** All parts before {@code next} have arrived and were stored. */
   record Taken(long transfer, long next) implements SnapshotMessage {}
 
-  /** All parts were sent; {@code point} is the log position of their state. */
+  /** All parts were sent; {@code point} is the log position of the snapshot. */
   record End(long transfer, long sequence, SnapshotPoint point) implements SnapshotMessage {}
 
   /** The receiver has installed that snapshot, or has a later state. */

@@ -59,7 +59,10 @@ final class WireReader {
     throw new MalformedException("a number exceeds 63 bits");
   }
 
-  /** A count of items of which each takes at least {@code bytesEach} of the remaining bytes. */
+  /**
+   * Reads a count of items, and checks that the remaining input has at least {@code bytesEach}
+   * bytes per item.
+   */
   int readCount(int bytesEach) throws MalformedException {
     long count = readVarint();
     if (count > remaining() / bytesEach) {

@@ -25,7 +25,7 @@ final class WireWriter {
     return size;
   }
 
-  /** Makes room for {@code bytes} more at once, so that growing copies the content only once. */
+  /** Ensures that {@code bytes} more bytes fit, so that the buffer is copied at most once. */
   void reserve(int bytes) {
     if (buffer.length - size < bytes) {
       buffer = Arrays.copyOf(buffer, Math.max(size + bytes, buffer.length * 2));

@@ -17,7 +17,7 @@ import java.util.List;
  */
 @ThreadSafe
 public interface AccessControl {
-  /** Access control that is always off and refuses to be managed. */
+  /** Access control that is always disabled and refuses all management requests. */
   static AccessControl open() {
     return new OpenAccess();
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable state of access control that shows its users and roles. The view of every manageable
- * {@link AccessControl} implements this interface (A3).
+ * An immutable state of access control that exposes its users and roles. The view of every
+ * manageable {@link AccessControl} implements this interface (A3).
  */
 @ThreadSafe
 public interface AccessDirectory extends AccessView {
@@ -23,9 +23,9 @@ public interface AccessDirectory extends AccessView {
   }
 
   /**
-   * The oldest auth revision whose tokens can still be valid for a user (A9). It is not before the
-   * user's creation, its last password change, or the last time access control was disabled. It may
-   * differ between members, so applying an entry must not depend on it.
+   * The oldest auth revision whose tokens can still be valid for a user (A9). It is never earlier
+   * than the user's creation, its last password change, or the last time access control was
+   * disabled. It may differ between members, so applying an entry must not depend on it.
    */
   default long credentialsSince(String user) {
     return revision();

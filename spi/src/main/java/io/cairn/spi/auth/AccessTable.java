@@ -17,8 +17,9 @@ import java.security.NoSuchAlgorithmException;
  * <table>
  *   <caption>The rows</caption>
  *   <tr><th>key</th><th>value</th></tr>
- *   <tr><td>{@code e}</td><td>1 if access control is on; absent or 0 if not</td></tr>
- *   <tr><td>{@code v}</td><td>the revision of the state, 8 bytes, big endian; absent for 1</td></tr>
+ *   <tr><td>{@code e}</td><td>1 if authentication is enabled; absent or 0 if not</td></tr>
+ *   <tr><td>{@code v}</td><td>the revision of the state, 8 bytes, big endian; absent for
+ *   1</td></tr>
  *   <tr><td>{@code u} and the user's name</td><td>a {@link UserRecord}</td></tr>
  *   <tr><td>{@code r} and the role's name</td><td>a {@link RoleRecord}</td></tr>
  * </table>
@@ -30,7 +31,7 @@ public final class AccessTable {
   /** The table of users and roles. */
   public static final Table TABLE = new Table("auth", KeyOrder.ANY);
 
-  /** The key of the row that says whether access control is on. */
+  /** The key of the row that says whether authentication is enabled. */
   public static final Bytes ENABLED = Bytes.utf8("e");
 
   /** The key of the row with the revision. */
@@ -72,7 +73,7 @@ public final class AccessTable {
     return key('r', 'R', name);
   }
 
-  /** Stores whether access control is on. */
+  /** Stores whether authentication is enabled. */
   public static Mutation putEnabled(boolean enabled) {
     return new Mutation.Put(TABLE, ENABLED, Bytes.of(new byte[] {(byte) (enabled ? 1 : 0)}));
   }

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** An immutable state of access control (A3). */
 @ThreadSafe
 public interface AccessView {
-  /** Whether access control is on. */
+  /** Whether authentication is enabled. */
   boolean enabled();
 
-  /** The revision of the state, 1 for a fresh one. */
+  /** The auth revision of this state; 1 for a new store. */
   long revision();
 
   /**

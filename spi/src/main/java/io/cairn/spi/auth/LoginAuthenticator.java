@@ -7,7 +7,8 @@ import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An authenticator for users with passwords. Access control that can be managed needs one (A7-A9).
+ * An authenticator for users with passwords. Access control that supports user management requires
+ * such an authenticator (A7-A9).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never; hashing runs on a lane of the authenticator.
  * <b>Failure.</b> Stages fail with {@link io.cairn.spi.store.StoreException}, in particular if the
@@ -20,7 +21,7 @@ public interface LoginAuthenticator extends Authenticator {
 
   /** The result of a successful login. */
   sealed interface Login {
-    /** A token that is complete without replication. */
+    /** A token that is valid without being replicated. */
     record Token(String token) implements Login {
       /** Omits the token. */
       @Override
@@ -60,7 +61,8 @@ public interface LoginAuthenticator extends Authenticator {
 
   /**
    * The log index of the command that issued the caller's token; 0 if none did. The store calls
-   * {@link #identify} once that index has been applied here, or is known not to exist.
+   * {@link #identify} once that index has been applied here, or once it is known that the log has
+   * no such entry.
    */
   long issuedAt(Caller caller);
 }

@@ -11,11 +11,12 @@ import java.util.Optional;
  * Checks the passwords of accounts that are kept outside the store. Cairn issues the tokens.
  *
  * <p>The checks of a server are called in the order of their plugins' names, until one accepts.
- * They are never called for a user that the store has, and cannot log a client in as such a user.
+ * They are never called for a user that exists in the store, and cannot log a client in as such a
+ * user.
  *
  * <ul>
- *   <li>L1 The name and password of an account give that account every time.
- *   <li>L2 A wrong password or an unknown name gives no account.
+ *   <li>L1 The correct name and password of an account always return that account.
+ *   <li>L2 A wrong password or an unknown name returns no account.
  *   <li>L3 Names and passwords are data. No character in them has a special meaning or causes an
  *       exception.
  * </ul>

@@ -17,21 +17,22 @@
  *       other effects. Loading what was stored gives the same state.
  *   <li>A3 A view never changes; {@code check} on it may be called from any thread and never
  *       blocks.
- *   <li>A4 While access control is off, every check passes and credentials are ignored.
+ *   <li>A4 While authentication is disabled, every check passes and credentials are ignored.
  *   <li>A5 A credential that is present but not valid is refused; the caller never counts as
  *       anonymous.
  *   <li>A6 Users, roles and settings are stored as {@link io.cairn.spi.auth.AccessTable} says, so
- *       that backups carry them to and from etcd.
+ *       that backups can be exchanged with etcd.
  *   <li>A7 For {@code UserAdd} and {@code UserChangePassword}, {@code apply} gets the hash in place
  *       of the password. An empty password stays empty, and no login with it succeeds.
  *   <li>A8 Neither commands nor stored rows contain a secret with which a client could act as a
  *       user: no password and no token.
  *   <li>A9 A token becomes invalid when its user is deleted, when the user's password changes, and
- *       when access control is turned off. Signed tokens hold the revision of the state and expire.
- *   <li>A10 A range is permitted if every key in it is, whichever permissions cover them. A
- *       permission for a single key covers this key alone, and a read permission permits no writes.
- *   <li>A11 While access control is on, users with the role {@code root} may do everything, only
- *       they administer, and anonymous callers may do nothing.
+ *       when authentication is disabled. Signed tokens hold the revision of the state and expire.
+ *   <li>A10 A range is permitted if every key in it is permitted, even if different permissions
+ *       cover the keys. A permission for a single key covers this key alone, and a read permission
+ *       permits no writes.
+ *   <li>A11 While authentication is enabled, users with the role {@code root} may do everything,
+ *       and only they may administer the cluster. Anonymous callers may do nothing.
  * </ul>
  */
 package io.cairn.spi.auth;

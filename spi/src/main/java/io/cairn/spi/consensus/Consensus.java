@@ -51,15 +51,16 @@ public interface Consensus {
   void proposeChange(ConfigurationChange change, Proposal proposal);
 
   /**
-   * Finds a read index: reads of a state that has applied it are linearizable (C7). Callers that
-   * wait at the same time share a round. The stage completes on a lane of the engine, or fails with
-   * {@link ConsensusException} when the leader changes or the request timeout passes.
+   * Finds a read index: once the state machine has applied that index, reads are linearizable (C7).
+   * Callers that wait at the same time share one round of heartbeats. The stage completes on a lane
+   * of the engine, or fails with {@link ConsensusException} when the leader changes or the request
+   * timeout passes.
    */
   CompletionStage<Long> readIndex();
 
   /**
-   * Returns a read index without waiting, or {@link #NO_INDEX}. A sole voter knows it at once, if
-   * the engine {@linkplain #needsMajority needs a majority}.
+   * Returns a read index without waiting, or {@link #NO_INDEX}. A sole voter knows the read index
+   * at once, if the engine {@linkplain #needsMajority needs a majority}.
    */
   long tryReadIndex();
 
@@ -96,8 +97,8 @@ public interface Consensus {
   /**
    * Registers an alternative to terminating the process when other members prove that this member
    * has {@linkplain ConsensusException#isLogLost lost its log}. Call it before {@link #start}. If
-   * {@code takesOver} returns true, the engine sends no further message, and the caller stops it.
-   * An engine may ignore the call.
+   * {@code takesOver} returns true, the engine sends no further message, and the caller stops the
+   * engine. An engine may ignore this registration.
    *
    * @param takesOver called on a lane or within {@link #start}; must not block
    */

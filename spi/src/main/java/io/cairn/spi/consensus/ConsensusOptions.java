@@ -12,12 +12,12 @@ import java.util.List;
  * @param boot how often the member has been started
  * @param bootstrap the initial members of a new cluster, each as the change that adds it; empty
  *     when the directory already has a log or the member joins a running cluster
- * @param heartbeatMillis the length of a tick
+ * @param heartbeatMillis the heartbeat interval, which is one tick
  * @param electionMillis how long a follower waits for a leader
  * @param preVote whether a candidate runs a pre-vote before it raises the term
  * @param requestTimeoutMillis how long a proposal or a read may wait
- * @param waitingBytesMax the bound of C6 in bytes
- * @param waitingProposalsMax the bound of C6 in proposals
+ * @param waitingBytesMax the maximum bytes of pending proposals (C6)
+ * @param waitingProposalsMax the maximum number of pending proposals (C6)
  * @param leaderLeaseReads whether a leader may serve reads without a round of heartbeats while it
  *     holds a lease from a quorum, which saves a round trip but relies on clocks of nearly the same
  *     rate; the server never asks for it, and Cairn's own engine always confirms reads
@@ -50,7 +50,7 @@ public record ConsensusOptions(
     bootstrap = List.copyOf(bootstrap);
   }
 
-  /** The options of a member that stays in its cluster. */
+  /** Creates the options of a member that does not force a new cluster. */
   public ConsensusOptions(
       long clusterId,
       long memberId,

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * A consensus plugin whose members share one log that is kept elsewhere. Its engine {@linkplain
  * Consensus#needsMajority needs no majority}.
  *
- * <p>The server ignores {@code --initial-cluster} for such an engine, and passes no founding
+ * <p>The server ignores {@code --initial-cluster} for such an engine, and passes no initial
  * members. A new member draws a random id and adds itself by {@link Consensus#proposeChange}. With
  * {@link ConsensusOptions#goesOnAlone}, the engine creates a missing log from the member's state.
  */

@@ -5,7 +5,8 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 
 /**
- * Receives a snapshot, and builds the new state alongside the one that is serving (C13-C15).
+ * Receives a snapshot, and builds the new state alongside the state that still serves clients
+ * (C13-C15).
  *
  * <p><b>Threads.</b> One lane of the engine, except {@link #install}. <b>Blocking.</b> All may wait
  * for storage. <b>Failure.</b> An exception ends the transfer, not the member, unless {@link

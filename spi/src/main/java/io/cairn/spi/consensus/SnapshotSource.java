@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 public interface SnapshotSource extends AutoCloseable {
   /**
    * The next part, of about a mebibyte at most, or null after the last. The state machine continues
-   * to apply entries meanwhile; the last parts determine the point of the snapshot.
+   * to apply entries meanwhile; the snapshot's log position is therefore fixed only by the last
+   * parts.
    */
   @Nullable Bytes next();
 

@@ -9,7 +9,7 @@ import java.io.IOException;
  * Inspects the data directory of a member that is not running, on behalf of a consensus engine.
  *
  * <p>A server calls it before it creates the engine. Without an implementation, the server assumes
- * that the member has met others.
+ * that the member has had contact with other members.
  */
 @ThreadSafe
 @FunctionalInterface
@@ -31,8 +31,8 @@ public interface StoppedMember {
 
   /**
    * Whether a file in the log directory belongs to the engine. An operator may have chosen a
-   * directory that contains other files. Those are kept when a member that has acknowledged nothing
-   * to its peers starts again with an empty log.
+   * directory that contains other files. A member that has acknowledged nothing to its peers may
+   * start again with an empty log, and the other files are then kept.
    *
    * @param name the file's name in that directory
    */

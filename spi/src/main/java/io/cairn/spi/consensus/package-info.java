@@ -10,21 +10,23 @@
  *
  * <ul>
  *   <li>C1 An entry is handed to {@code apply} only when it is committed and durable in this
- *       member's log, also in a cluster of one. A committed command may come earlier if the state
- *       machine {@linkplain io.cairn.spi.consensus.StateMachine#appliesBeforeLogged accepts that}.
- *       Entries come in index order without gaps or repetition, beginning after the applied point
- *       that the state machine named at start.
+ *       member's log, even in a single-member cluster. A committed command may be passed before it
+ *       is durable if the state machine {@linkplain
+ *       io.cairn.spi.consensus.StateMachine#appliesBeforeLogged accepts that}. Entries come in
+ *       index order without gaps or repetition, beginning after the applied point that the state
+ *       machine named at start.
  *   <li>C2 All members apply the same entry at the same index.
- *   <li>C3 A proposal enters the log at most once. On the member that proposed it, and only there,
- *       its object is returned in the entry; or {@link io.cairn.spi.consensus.Proposal#dropped} is
- *       called, once. Never both, except that a proposal dropped as {@link
- *       io.cairn.spi.consensus.DropReason#TIMED_OUT} may still be applied, then without its object.
+ *   <li>C3 A proposal enters the log at most once. On the proposing member, and only there, either
+ *       the proposal object is returned in the entry, or {@link
+ *       io.cairn.spi.consensus.Proposal#dropped} is called, once. The two never both happen.
+ *       However, a proposal dropped as {@link io.cairn.spi.consensus.DropReason#TIMED_OUT} may
+ *       still be applied, in which case its entry has no proposal object.
  *   <li>C4 Every reason but TIMED_OUT means that the proposal will never be applied.
  *   <li>C5 A proposal made while no leader is known waits for one until the request timeout.
  *   <li>C6 Pending proposals are bounded by count and bytes; beyond that a proposal is dropped as
  *       {@link io.cairn.spi.consensus.DropReason#OVERLOADED} before it enters the log.
- *   <li>C7 A state machine that has applied the index that {@code readIndex} yields shows
- *       everything that was acknowledged to any client of any member before {@code readIndex} was
+ *   <li>C7 A state machine that has applied the index returned by {@code readIndex} reflects every
+ *       write that was acknowledged to any client of any member before {@code readIndex} was
  *       called.
  *   <li>C8 A configuration entry takes effect when it is applied, if the state machine accepts it.
  *       If commits need a majority, at most one unapplied configuration entry is in the log.
@@ -51,7 +53,8 @@
  *       point, which is then {@link io.cairn.spi.consensus.Consensus#truncatedIndex}.
  *   <li>C16 If {@code status} says that this member leads after {@code readIndex} or {@code
  *       tryReadIndex} has yielded an index, no later term had a leader when that method was called.
- *       An index alone proves nothing about leadership, so leases are renewed only after both.
+ *       A read index alone proves nothing about leadership, so a lease is renewed only after
+ *       obtaining a read index and then checking the status.
  * </ul>
  *
  * <p>Each member may have its own log, as in Raft, or all may share one that is kept elsewhere

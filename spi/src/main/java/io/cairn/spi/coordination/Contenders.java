@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 /** The contenders for a name, served in the order in which their keys were created. */
 @ThreadSafe
 final class Contenders {
-  /** The TTL of the lease that is granted to a client without one. */
+  /** The TTL of the lease that is granted to a client that supplies no lease. */
   private static final long TTL_SECONDS = 60;
 
   private static final Bytes SEPARATOR = Bytes.utf8("/");

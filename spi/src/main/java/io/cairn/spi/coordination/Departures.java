@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Deletes the keys of contenders that have stopped waiting, a limited number at a time.
  *
  * <p>A connection that closes can end thousands of waits at once. Their deletions would overflow
- * the store's queue of writes, so that they and the writes of other clients would be refused.
+ * the store's queue of writes, and the store would then refuse both the deletions and the writes of
+ * other clients.
  */
 @ThreadSafe
 final class Departures {
@@ -85,7 +86,8 @@ final class Departures {
 
   /**
    * Sends the deletion of {@code key} at once if it is queued. The result completes when the
-   * deletion is over, so that it cannot remove the key of a contender that has returned.
+   * deletion is over, so that a contender that rejoins the queue can wait for it and does not lose
+   * its new key.
    *
    * <p>The deletion is never dropped, because the returning contender is not yet authenticated.
    */

@@ -58,8 +58,8 @@ public final class Elections {
   }
 
   /**
-   * Campaigns until {@code wait} ends. This is for {@link Caller#LOCAL}, whose own call never ends.
-   * A vacant election is won even if {@code wait} has already ended.
+   * Campaigns until {@code wait} ends. This overload is for {@link Caller#LOCAL}, whose own call
+   * never ends. A vacant election is won even if {@code wait} has already ended.
    */
   public CompletionStage<Won> campaign(
       Caller caller, Caller.Call wait, Bytes name, long lease, Bytes value) {

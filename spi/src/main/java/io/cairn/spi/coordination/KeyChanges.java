@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of some keys, one at a time on request. */
+/** Delivers the changes of a range of keys, one change per request. */
 @OnLane("executor of the call")
 final class KeyChanges implements AutoCloseable {
   /** The memory for the objects of a change, without its key and value. */
@@ -128,7 +128,10 @@ final class KeyChanges implements AutoCloseable {
     }
   }
 
-  /** Copies the change, because its slice would keep a whole array of the store in memory. */
+  /**
+   * Copies the change, because its slice would keep one of the store's large backing arrays in
+   * memory.
+   */
   private void keep(ResponseHeader header, Bytes kv, boolean deletion) {
     if (!charge.tryAdd(CHANGE_BYTES + kv.length())) {
       throw new StoreException(new Reason.ClientMemoryExhausted());

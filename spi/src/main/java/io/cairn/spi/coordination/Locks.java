@@ -44,8 +44,8 @@ public final class Locks {
   }
 
   /**
-   * Waits for a lock until {@code wait} ends. This is for {@link Caller#LOCAL}, whose own call
-   * never ends. A free lock is acquired even if {@code wait} has already ended.
+   * Waits for a lock until {@code wait} ends. This overload is for {@link Caller#LOCAL}, whose own
+   * call never ends. A free lock is acquired even if {@code wait} has already ended.
    */
   public CompletionStage<Held> lock(Caller caller, Caller.Call wait, Bytes name, long lease) {
     return contenders

@@ -3,9 +3,10 @@
  * Locks and elections, as etcd's servers offer them on top of keys, leases and watches. These are
  * helpers for transports and clients; a plugin implements nothing here.
  *
- * <p>Contenders for a name own keys below it, each with a lease. The oldest key wins; the others
- * wait until the key before their own is deleted. The member keeps no state for them: a contender
- * that loses its connection, or its member, asks again with the same lease and keeps its place.
+ * <p>Contenders for a name own keys with that name as their prefix, each with a lease. The oldest
+ * key wins; the others wait until the key before their own is deleted. The member keeps no state
+ * for them: a contender that loses its connection, or its member, asks again with the same lease
+ * and keeps its place.
  *
  * <p>A wait continues on the {@linkplain io.cairn.spi.store.Caller.Call#executor executor} of its
  * call. That executor must run one task at a time, and the call must end on it.

@@ -34,7 +34,7 @@ public interface Disk {
   /** The names in a directory, sorted; empty if there is no such directory. */
   List<String> list(String directory) throws IOException;
 
-  /** Makes the names in a directory durable. */
+  /** Makes the directory's entries durable. */
   void syncDirectory(String directory) throws IOException;
 
   /** The number of bytes that can still be written. */

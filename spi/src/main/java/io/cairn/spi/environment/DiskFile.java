@@ -20,7 +20,10 @@ public interface DiskFile extends AutoCloseable {
   /** Truncates or extends the file to {@code size} bytes. */
   void truncate(long size) throws IOException;
 
-  /** Makes all content written so far durable. A failure is final (X5). */
+  /**
+   * Makes all content written so far durable. After a failure, the data may be lost even if a later
+   * sync succeeds (X5).
+   */
   void sync() throws IOException;
 
   /** The size in bytes. */

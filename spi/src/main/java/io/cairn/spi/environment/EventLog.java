@@ -25,7 +25,8 @@ public interface EventLog {
   /**
    * A named value of an event.
    *
-   * @param name the name as in etcd's logs where it has the event, lower case with hyphens
+   * @param name the name, in lower case with hyphens; the same as in etcd's logs if etcd has the
+   *     event
    * @param value a string, number, boolean or list of these
    */
   record Field(String name, Object value) {}

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  * a limit that causes a refusal, must not be scaled.
  *
  * @param countMax the largest number of items in a batch
- * @param bytesDivisor the divisor of sizes; a power of two, so that powers of two remain so
+ * @param bytesDivisor the divisor of sizes; a power of two, so that sizes that are powers of two
+ *     keep that property
  * @param timeDivisor the divisor of periods
  */
 public record Scale(int countMax, int bytesDivisor, int timeDivisor) {

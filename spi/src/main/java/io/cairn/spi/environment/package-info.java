@@ -19,12 +19,12 @@
  *   <li>X4 A delayed task runs on the lane it was scheduled for, not before its time; a cancelled
  *       one that has not begun does not run.
  *   <li>X5 After {@link DiskFile#sync} returns, everything written to the file before the call
- *       survives a power cut; after {@link Disk#syncDirectory} returns, so do names created,
- *       renamed and removed in that directory. A failed sync is final: the data may be lost even if
- *       a later sync succeeds.
+ *       survives a power cut; after {@link Disk#syncDirectory} returns, the creation, renaming and
+ *       removal of files in that directory survive too. A failed sync is final: the data may be
+ *       lost even if a later sync succeeds.
  *   <li>X6 {@link Disk#list} is sorted.
  *   <li>X7 A {@link Probe} returns false in production; a test may let the code take an unlikely
- *       but legal choice.
+ *       but legal branch.
  *   <li>X8 {@link Scale} changes no constant in production; a simulation may reduce the sizes of
  *       batches and long periods on its own thread.
  * </ul>

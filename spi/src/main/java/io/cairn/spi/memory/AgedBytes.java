@@ -5,8 +5,8 @@ package io.cairn.spi.memory;
  * Tracks a number of bytes and how long they have been held, in constant time and space.
  *
  * <p>Time is divided into periods of {@link #FULL_WEIGHT_TICKS}. Only the bytes of the current and
- * the previous period keep their ages, because all older ones have their full weight. Not
- * thread-safe.
+ * the previous period keep their ages, because the weight of a byte stops growing with its age
+ * after one period. Not thread-safe.
  */
 final class AgedBytes {
   /** The age at which a byte has its full weight. */

@@ -23,9 +23,10 @@ import java.util.function.LongSupplier;
  * The limit on the memory that all client connections hold together, and the policy at that limit.
  *
  * <p>A plain limit would let the clients that reach it first lock all others out. The policy
- * therefore compares the <i>weight</i> of connections. A byte weighs 1/64 when it is charged, and 1
- * after about a second. A connection whose requests complete quickly is light even if it is busy. A
- * connection with unfinished requests, unread responses or many watchers is heavy.
+ * therefore compares the <i>weight</i> of connections. The weight counts bytes by their age: a byte
+ * weighs 1/64 when it is charged, and 1 after about a second. A connection whose requests complete
+ * quickly is light even if it is busy. A connection with unfinished requests, unread responses or
+ * many watchers is heavy.
  *
  * <p>A connection that holds at most 8 KiB, which is enough for a few small requests, is
  * <i>small</i>. It is never refused memory. It is evicted only if older small connections fill the
@@ -130,10 +131,11 @@ public final class ClientMemory implements MetricSource {
 
   /**
    * Opens the account of a connection. The caller limits the number of connections, so that their
-   * fixed costs leave room for charges.
+   * fixed memory does not use up the limit.
    *
    * @param client names the client in the log
-   * @param fixedBytes the memory of the connection while it is idle; it has no weight
+   * @param fixedBytes the memory of the connection while it is idle; it does not count toward the
+   *     connection's weight
    * @param evict closes the connection, and then the account, without waiting for the client. It
    *     runs at most once, on any thread, and must not block
    */
@@ -148,8 +150,8 @@ public final class ClientMemory implements MetricSource {
   }
 
   /**
-   * Evicts up to {@code count} connections that have held nothing for {@code idleMillis}, those
-   * that have been idle longest first. A transport calls it when it has reached its limit of
+   * Evicts up to {@code count} connections that have had no memory charged for {@code idleMillis},
+   * those that have been idle longest first. A transport calls it when it has reached its limit of
    * connections.
    */
   public void evictIdle(int count, long idleMillis) {

@@ -9,9 +9,10 @@ import java.util.List;
  * Chooses the connections to close when clients exceed their memory limit.
  *
  * <p>Weight alone is not enough. When a pause of the member delays all requests, one small request
- * outweighs the large buffers that a flood has just filled, although closing its connection frees
- * almost nothing. Small connections are therefore exempt, the oldest first, as long as they fit
- * into 13/16 of the capacity. The others are closed in the order of their weight.
+ * outweighs the large buffers that a flood of requests has just filled. Yet closing the small
+ * request's connection frees almost nothing. Small connections are therefore exempt, the oldest
+ * first, as long as they fit into 13/16 of the capacity. The others are closed in the order of
+ * their weight.
  */
 final class EvictionChoice {
   /** The state of an account at one moment. */
@@ -21,8 +22,8 @@ final class EvictionChoice {
 
   /** The accounts to evict so that the remaining ones reserve at most {@code targetBytes}. */
   static List<MemoryAccount> of(List<Candidate> oldestFirst, long capacity, long targetBytes) {
-    // The exempt amount is above the 3/4 that idle connections may use, and below the eviction
-    // target.
+    // The exempt amount, 13/16 of the capacity, is more than the 3/4 that idle connections may use,
+    // and less than the eviction target.
     long exemptBytesLeft = capacity / 16 * 13;
     long excess = -targetBytes;
     List<Candidate> exposed = new ArrayList<>();

@@ -55,7 +55,7 @@ public final class MemoryAccount implements AutoCloseable {
     this.lastChargeNanos = memory == null ? 0 : memory.nanos();
   }
 
-  /** Creates an empty charge that is released with the account at the latest. */
+  /** Creates an empty charge that is released at the latest when the account is closed. */
   public MemoryCharge newCharge() {
     return new MemoryCharge(this, false);
   }
@@ -68,7 +68,9 @@ public final class MemoryAccount implements AutoCloseable {
     return new MemoryCharge(this, true);
   }
 
-  /** Whether the connection is about to be closed for its memory, and should not allocate more. */
+  /**
+   * Whether the connection is about to be closed to free its memory, and should not allocate more.
+   */
   public boolean isEvicted() {
     return isEvicted;
   }
@@ -176,7 +178,10 @@ public final class MemoryAccount implements AutoCloseable {
     return held.weight(nowNanos);
   }
 
-  /** The state by which evictions are chosen; empty if the connection is closing already. */
+  /**
+   * The state from which the connections to evict are chosen; empty if the connection is closing
+   * already.
+   */
   synchronized Optional<EvictionChoice.Candidate> candidate(long nowNanos) {
     return isEvicted || isClosed
         ? Optional.empty()

@@ -2,11 +2,11 @@
 /**
  * The contract for publishing metrics, for parts of a server and for plugins.
  *
- * <p>A part counts in plain fields while it works and reports the values on request. It does not
- * know the reader of the values: the server's endpoint {@code /metrics}, or the OpenTelemetry SDK
- * of a program that embeds the server. A part without metrics does nothing: the server looks for
- * the interface {@link MetricSource} on engines, consensus, networks and transports, and takes
- * further sources from the distribution's Dagger modules ({@code @IntoSet MetricSource}).
+ * <p>A part keeps its counters in plain fields and reports the values on request. It does not know
+ * the reader of the values: the server's endpoint {@code /metrics}, or the OpenTelemetry SDK of a
+ * program that embeds the server. A part without metrics does nothing: the server looks for the
+ * interface {@link MetricSource} on engines, consensus, networks and transports, and takes further
+ * sources from the distribution's Dagger modules ({@code @IntoSet MetricSource}).
  *
  * <h2>Rules</h2>
  *
@@ -18,7 +18,8 @@
  *       part.
  *   <li>M3 A counter never decreases while the process runs.
  *   <li>M4 Collections are made one at a time, on a dedicated lane. A source may take a lock that
- *       is held for a few instructions or one batch, and must not wait for anything else.
+ *       is held only for a few instructions or for the processing of one batch, and must not wait
+ *       for anything else.
  * </ul>
  *
  * <p>Start reading at {@link MetricSource}.

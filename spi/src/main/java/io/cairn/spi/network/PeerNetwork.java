@@ -62,8 +62,9 @@ public interface PeerNetwork {
   interface Watcher {
     /**
      * A connection with {@code member} is established. Its messages come from this incarnation and
-     * boot. Called before the first message of a boot is delivered, and whenever messages to the
-     * member can be sent again. It may therefore be called several times for one boot.
+     * restart count ({@code boot}). Called before the first message after each restart is
+     * delivered, and whenever messages to the member can be sent again. It may therefore be called
+     * several times with the same restart count.
      */
     void connected(long member, long incarnation, long boot);
 
@@ -74,9 +75,9 @@ public interface PeerNetwork {
     void lost(long member);
 
     /**
-     * {@code member} refuses this member. Called when that begins or its reason changes, not at
-     * each attempt. After {@link Refusal#REMOVED} no attempt will ever succeed: this member has
-     * been removed from the cluster and should stop.
+     * Reports that {@code member} refuses this member. Called at the first refusal and when the
+     * reason changes, not at each attempt. After {@link Refusal#REMOVED} no attempt will ever
+     * succeed: this member has been removed from the cluster and should stop.
      */
     void refused(long member, Refusal refusal);
   }
@@ -108,10 +109,10 @@ public interface PeerNetwork {
     @Nullable String refuses(long member, long incarnation, long boot);
 
     /**
-     * The reason to refuse a peer that may have {@linkplain PeerNetwork#present presented
-     * evidence}.
+     * The reason to refuse a peer that may have {@linkplain PeerNetwork#present presented the
+     * history of its data directory}.
      *
-     * @param evidence as presented by the peer; empty if it presents none
+     * @param evidence the history that the peer has presented; empty if it presents none
      */
     default @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
       return refuses(member, incarnation, boot);
@@ -123,9 +124,9 @@ public interface PeerNetwork {
 
   /**
    * Sets the peer URLs of a member, replacing earlier ones. Messages to unknown members are
-   * dropped, unless such a member connects and the gate accepts it. It is then reached at the URLs
-   * that it advertises, because a lagging member must be able to follow a leader that has joined
-   * meanwhile.
+   * dropped, unless such a member connects and the gate accepts it. That member is then reached at
+   * the URLs that it advertises, because a lagging member must be able to follow a leader that has
+   * joined meanwhile.
    */
   void reach(long member, List<String> urls);
 
@@ -148,8 +149,8 @@ public interface PeerNetwork {
   void respond(Responder responder);
 
   /**
-   * Registers the observer of connections, which is called like a receiver. Register it before the
-   * first connection.
+   * Registers the observer of connections, which is called on a lane of the network, like a
+   * receiver. Register it before the first connection.
    */
   void watch(Watcher watcher);
 
@@ -159,10 +160,10 @@ public interface PeerNetwork {
   void admit(Gate gate);
 
   /**
-   * Registers the evidence that this member presents to the {@link Gate} of every other member in
-   * its handshakes. The evidence is a few hundred bytes that stay the same while the process runs.
-   * Register it before any connection. If a network does not carry it, gates decide by incarnation
-   * and boot.
+   * Registers the history of the data directory, which this member presents to the {@link Gate} of
+   * every other member in its handshakes. The history is a few hundred bytes that stay the same
+   * while the process runs. Register it before any connection. If a network does not carry it,
+   * gates decide by incarnation and restart count.
    */
   default void present(Supplier<Bytes> evidence) {}
 

@@ -19,7 +19,7 @@ public interface HealthCheck {
   }
 
   /**
-   * One problem. Clients without a login may read it, so it must not contain a secret.
+   * One problem. Unauthenticated clients may read it, so it must not contain a secret.
    *
    * @param what a sentence that says what happened
    * @param remedy a sentence that says what to do

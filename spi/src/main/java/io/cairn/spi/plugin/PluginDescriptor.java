@@ -15,7 +15,10 @@ import java.util.List;
 public record PluginDescriptor(
     String name, Kind kind, int spiVersion, String summary, List<String> capabilities) {
 
-  /** Raised when a contract changes in a way that plugins must follow. */
+  /**
+   * The version of the SPI. It is raised when a contract changes in a way that requires changes to
+   * plugins.
+   */
   public static final int SPI_VERSION = 1;
 
   /** The interfaces that plugins implement. */

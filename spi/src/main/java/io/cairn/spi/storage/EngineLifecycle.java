@@ -20,13 +20,16 @@ public final class EngineLifecycle {
 
   private final Pins pins;
 
-  /** The lock is fair, so that commits can run between the steps of a reclaim. */
+  /** The lock is fair, so that commits can run between the steps of reclaiming space. */
   private final ReentrantLock writing = new ReentrantLock(true);
 
   /** The reason why all work is refused, or null. Written under the lock, read by any thread. */
   private volatile @Nullable String refusal;
 
-  /** Starts with one pin, the engine's. {@code release} runs once, in the last {@link #unpin}. */
+  /**
+   * Starts with one pin (a counted reference), which the engine holds. {@code release} runs once,
+   * in the last {@link #unpin}.
+   */
   public EngineLifecycle(Runnable release) {
     this.pins = new Pins(release);
   }

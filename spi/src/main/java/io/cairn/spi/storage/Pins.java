@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A reference count for a native object: the last user releases it. Using a freed native object
- * would crash the process instead of throwing. Backends need this because views remain usable after
- * their engine has failed (S7), and because a caller that closes the engine before its views,
- * against S11, must not crash the process.
+ * would crash the process instead of throwing. Backends need this class for two reasons. Views
+ * remain usable after their engine has failed (S7). Also, the process must not crash if a caller
+ * violates S11 by closing the engine before its views.
  *
  * <p>The owner holds the first reference, called a pin, and releases it when it closes. An engine's
- * database is usually pinned by its views, a view's snapshot by its reads and cursors.
+ * database is usually pinned by its views, and a view's snapshot by the view's reads and cursors.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never, except in the release action.
  */
@@ -34,7 +34,8 @@ public final class Pins {
   /**
    * Takes a pin.
    *
-   * @return false if the owner has closed it or it has been released; the caller holds no pin then
+   * @return false if the owner has called {@link #close} or the object has been released; the
+   *     caller holds no pin then
    */
   public boolean pin() {
     int present = count.get();

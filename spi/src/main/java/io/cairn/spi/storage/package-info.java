@@ -13,7 +13,7 @@
  * <ul>
  *   <li>S1 A table is an ordered map from keys (1 to 255 bytes) to values (0 bytes to {@link
  *       io.cairn.spi.storage.StorageOptions#VALUE_BYTES_MAX}); keys are ordered as unsigned bytes,
- *       a prefix first.
+ *       and a prefix sorts before longer keys.
  *   <li>S2 A view shows the state after every commit that returned before the view was taken, and
  *       no later change, until it is closed.
  *   <li>S3 A commit applies its mutations in order, all or none: no view, before or after a crash,
@@ -41,7 +41,7 @@
  *       options is an error ({@link io.cairn.spi.storage.StorageException.Damaged}).
  *   <li>S13 An engine without the capability {@link io.cairn.spi.storage.StorageBackend#DURABLE}
  *       has no files, so S9 does not apply to it: every open gives a separate engine that starts
- *       empty. Its barriers hold until the engine is closed.
+ *       empty. Data that a barrier has covered is kept only until the engine is closed.
  * </ul>
  *
  * <p>The suite {@code StorageConformance} of {@code cairn-conformance-tests} has a test per rule.

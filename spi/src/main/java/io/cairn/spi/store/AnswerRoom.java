@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * The memory account of one call's response. All accounts share one bound.
  *
- * <p>It belongs to the transport, which knows when a response has been sent. The store reserves
- * memory from it for the data that it collects for long responses. All reservations end with the
- * call.
+ * <p>The account belongs to the transport, which knows when a response has been sent. The store
+ * reserves memory from it for the data that it collects for large responses. All reservations end
+ * with the call.
  *
  * <p>A read that finds no memory while it collects data releases its reservation and waits in a
  * queue ({@link #await}), or returns its result in parts ({@link #awaitTurn}, {@link

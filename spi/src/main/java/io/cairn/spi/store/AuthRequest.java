@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests of the Auth service. */
 public sealed interface AuthRequest {
-  /** Enables access control. */
+  /** Enables authentication. */
   record Enable() implements AuthRequest {}
 
-  /** Disables access control. */
+  /** Disables authentication. */
   record Disable() implements AuthRequest {}
 
-  /** Returns whether access control is enabled. */
+  /** Returns whether authentication is enabled. */
   record Status() implements AuthRequest {}
 
   /** Requests a token. */

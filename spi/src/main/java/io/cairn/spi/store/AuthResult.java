@@ -22,7 +22,7 @@ public sealed interface AuthResult {
   /** The request succeeded and returns nothing else. */
   record Done(ResponseHeader header) implements AuthResult {}
 
-  /** Whether access control is on, and the revision of its state. */
+  /** Whether authentication is enabled, and the auth revision. */
   record Status(ResponseHeader header, boolean enabled, long authRevision) implements AuthResult {}
 
   /** A token. */

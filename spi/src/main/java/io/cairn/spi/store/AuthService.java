@@ -12,9 +12,9 @@ public interface AuthService {
   CompletionStage<AuthResult> execute(Caller caller, AuthRequest request);
 
   /**
-   * Checks that {@code caller} has valid credentials, if access control is on. A transport calls
-   * this before it reads a large request, so that unknown clients cannot take the memory for such
-   * requests. The request itself is checked as usual.
+   * Checks that {@code caller} has valid credentials, if authentication is enabled. A transport
+   * calls this before it reads a large request, so that unknown clients cannot use up the memory
+   * that is set aside for large requests. The request itself is checked as usual.
    */
   default CompletionStage<?> authorizeLargeRequest(Caller caller) {
     return CompletableFuture.completedFuture(true);

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller of a request: its credentials and conditions.
+ * The caller of a request: its credentials and its requirements for the call.
  *
  * @param token the token that came with the request, without a leading {@code Bearer }, or null
  * @param certificateName the common name of the verified client certificate, or null
@@ -71,10 +71,10 @@ public record Caller(
     }
 
     /**
-     * The executor on which the store continues a read that has waited for other members, such as
-     * the event loop of the connection. Tasks are short and do not block. The executor may drop
-     * them once the call has ended. By default the store continues on one of its own lanes, which
-     * delays writes on that lane.
+     * The executor on which the store continues a read that has waited for other members. An
+     * example is the event loop of the connection. Tasks are short and do not block. The executor
+     * may drop them once the call has ended. By default the store continues on one of its own
+     * lanes, which delays writes on that lane.
      */
     default Executor executor() {
       return Runnable::run;

@@ -8,7 +8,7 @@ package io.cairn.spi.store;
  * fields in ascending order and zero or empty fields left out: 1 key (bytes), 2 create revision, 3
  * modification revision, 4 version (varints), 5 value (bytes), 6 lease (varint). Rule V2: a
  * tombstone is the same message with the key alone. Equal content therefore means equal bytes on
- * every member and engine, which is what {@code HashKV} rests on.
+ * every member and engine, which {@code HashKV} relies on.
  *
  * <p><b>Failure.</b> Reading throws {@link IllegalArgumentException} when the bytes are not such an
  * encoding; unknown fields are refused, since nothing but this class writes stored records.

@@ -27,9 +27,9 @@ public interface KvService {
   CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request);
 
   /**
-   * Measures a range in this member's state, like a serializable read and with the same permission
-   * check. The work is bounded, however many keys the range has. The default implementation refuses
-   * with {@link Reason.NotBuiltIn}.
+   * Measures the size of a range. Like a serializable read, it uses this member's local state and
+   * the same permission check. The work is bounded, however many keys the range has. The default
+   * implementation refuses with {@link Reason.NotBuiltIn}.
    */
   default CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
     return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));

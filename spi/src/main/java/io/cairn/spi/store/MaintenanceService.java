@@ -68,7 +68,10 @@ public interface MaintenanceService {
   /** Returns the status of this member. */
   CompletionStage<Status> status(Caller caller);
 
-  /** Returns unused space of this member's engine to the file system while it serves. */
+  /**
+   * Releases unused space of this member's storage engine to the file system. The member keeps
+   * serving meanwhile.
+   */
   CompletionStage<Void> defragment(Caller caller);
 
   /** Hashes this member's database. */

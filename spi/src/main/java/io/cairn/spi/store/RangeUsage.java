@@ -42,7 +42,7 @@ public record RangeUsage(long keys, List<SizedKey> sample, List<Bytes> recentWri
     return extrapolate(sample.stream().mapToLong(SizedKey::bytes).sum());
   }
 
-  /** The bytes in the whole range that {@code sampledBytes} of the sample represent. */
+  /** Estimates the bytes in the whole range from {@code sampledBytes}, a total over the sample. */
   public long extrapolate(long sampledBytes) {
     return sample.isEmpty() ? 0 : Math.round((double) sampledBytes * keys / sample.size());
   }

@@ -96,10 +96,10 @@ public sealed interface Reason {
 
   // Access control.
 
-  /** There is no user root. */
+  /** The user {@code root} does not exist. */
   record RootUserMissing() implements Reason {}
 
-  /** The user root does not have the role root. */
+  /** The user {@code root} does not have the role {@code root}. */
   record RootRoleMissing() implements Reason {}
 
   /** The user already exists. */
@@ -147,7 +147,7 @@ public sealed interface Reason {
   /** This member has a key that verifies tokens, but no key that signs them. */
   record TokensNotSignedHere() implements Reason {}
 
-  /** Access control is off. */
+  /** Authentication is not enabled. */
   record AuthNotEnabled() implements Reason {}
 
   /** The token is not known. */
@@ -156,7 +156,7 @@ public sealed interface Reason {
   /** The change would remove the last administrator's access, or is malformed. */
   record InvalidAuthManagement() implements Reason {}
 
-  /** The credential is older than the state of access control. */
+  /** The credential was issued at an outdated auth revision. */
   record AuthRevisionOld() implements Reason {}
 
   /** Users, roles and permissions have reached their memory limit. */

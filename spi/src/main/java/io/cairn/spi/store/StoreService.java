@@ -3,7 +3,7 @@ package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
 
-/** A store, by the services of etcd's v3 API (V6-V10). */
+/** A store, divided into the services of etcd's v3 API (V6-V10). */
 @ThreadSafe
 public interface StoreService {
   /** Keys and values. */

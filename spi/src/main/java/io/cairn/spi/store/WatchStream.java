@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The watchers of one client stream, pulled by the transport at the client's pace.
  *
- * <p>The transport calls {@link #next} and sends the messages while the client reads, and stops at
- * null until it is woken. The store buffers no encoded messages: a slow client costs a bounded
- * number of revision numbers per watcher.
+ * <p>The transport calls {@link #next} and sends the messages while the client reads, and stops
+ * when {@code next} returns null, until the store wakes it. The store buffers no encoded messages:
+ * a slow client costs a bounded number of revision numbers per watcher.
  *
  * <p><b>Threads.</b> One at a time. <b>Blocking.</b> Never: the store reads from the engine on a
  * separate lane and then wakes the stream.
@@ -42,7 +42,7 @@ public interface WatchStream extends AutoCloseable {
    *
    * @return a stage that completes on any thread with the same events, or fails if they are no
    *     longer available or the store cannot read them again. After a failure, the transport ends
-   *     the stream with an error after which clients resume
+   *     the stream with an error that makes clients resume their watches
    */
   default CompletionStage<List<Bytes>> readAgain() {
     return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));

@@ -15,10 +15,10 @@
  *   <li>V6 Every method may be called from any thread and never blocks. A stage that is not
  *       complete at return completes on a lane of the store or on the executor of its call: its
  *       dependent actions must be short and not block.
- *   <li>V7 Only the store validates requests, in etcd's order. A refusal is a {@link
- *       io.cairn.spi.store.StoreException} with a {@link io.cairn.spi.store.Reason}; the stage
- *       fails with exactly that exception, never wrapped. Methods that do not return a stage throw
- *       it. No method throws any other exception.
+ *   <li>V7 Only the store validates requests, and it runs its checks in the same order as etcd. A
+ *       refusal is a {@link io.cairn.spi.store.StoreException} with a {@link
+ *       io.cairn.spi.store.Reason}; the stage fails with exactly that exception, never wrapped.
+ *       Methods that do not return a stage throw it. No method throws any other exception.
  *   <li>V8 The store keeps the slices that it is given; slices that it returns stay valid forever.
  *   <li>V9 A refused request has no effect, with three exceptions: after {@link
  *       io.cairn.spi.store.Reason.TimedOut} and {@link io.cairn.spi.store.Reason.Internal} the

@@ -10,8 +10,8 @@ import javax.net.ssl.SSLSession;
  * Creates the engines for connections of one {@linkplain TlsProvider.Role role}.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never. <b>Ownership.</b> An engine belongs to its
- * connection, which runs its delegated tasks where they may take time (K5). <b>Failure.</b> None: a
- * handshake that must not succeed fails in the engine.
+ * connection, which runs the engine's delegated tasks on a thread that may block (K5).
+ * <b>Failure.</b> None: an unacceptable handshake fails later, in the engine.
  */
 @ThreadSafe
 public interface TlsEngines {

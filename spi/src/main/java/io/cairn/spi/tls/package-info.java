@@ -12,8 +12,8 @@
  *   <li>K1 {@code open} loads everything that the role needs. If something is missing or invalid,
  *       it fails with an {@link java.io.IOException} that names the file or the setting. It may
  *       block; creating engines does not.
- *   <li>K2 Every call of {@code engine} returns a new engine before its handshake: in client mode
- *       for {@code PEER_CONNECTION}, in server mode for listeners.
+ *   <li>K2 Every call of {@code engine} returns a new engine that has not begun its handshake. The
+ *       engine is in client mode for {@code PEER_CONNECTION}, and in server mode for listeners.
  *   <li>K3 An outgoing connection offers {@code h2} by ALPN. A listener chooses {@code h2} or
  *       {@code http/1.1} if a client offers it, and accepts clients that offer neither or use no
  *       ALPN. If a client offers both, the client listener should choose {@code h2}, because gRPC

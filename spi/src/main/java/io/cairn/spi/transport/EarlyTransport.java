@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** A transport that answers probes and scrapes while the member starts. It starts in two steps. */
+/**
+ * A transport that responds to health probes and metrics scrapes while the member starts. It starts
+ * in two steps.
+ */
 @ThreadSafe
 public interface EarlyTransport extends SecureTransport {
   /**

@@ -11,11 +11,11 @@ import java.util.List;
 /** A transport that can serve clients over TLS; its descriptor offers {@link #TLS}. */
 @ThreadSafe
 public interface SecureTransport extends Transport {
-  /** The capability of transports of this kind. */
+  /** The capability that a transport offers if it supports TLS. */
   String TLS = "tls";
 
   /**
-   * Binds {@code addresses} and serves {@code store} on them (T2), each with its own security.
+   * Binds {@code addresses} and serves {@code store} on them (T2), each with its own TLS setting.
    *
    * @return the addresses bound, with the actual port where 0 was requested, in the same order
    * @throws IOException naming the address that cannot be bound, or the file that TLS cannot use

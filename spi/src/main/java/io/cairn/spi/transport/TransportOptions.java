@@ -9,7 +9,7 @@ package io.cairn.spi.transport;
  * @param concurrentStreamsMax how many calls one connection may have open, as an unsigned number
  * @param keepAliveMinMillis the shortest allowed interval between pings of a client
  * @param keepAliveIntervalMillis the idle time after which the server pings, 0 for never
- * @param keepAliveTimeoutMillis how long it waits for the response
+ * @param keepAliveTimeoutMillis how long the server waits for the response to a ping
  * @param connectionsMax the maximum number of client connections, at least one; the process has no
  *     file descriptors for more. Further connections are accepted when others have closed
  * @param measuresDurations whether the transport measures how long calls take, which costs more
@@ -23,7 +23,7 @@ public record TransportOptions(
     long keepAliveTimeoutMillis,
     int connectionsMax,
     boolean measuresDurations) {
-  /** etcd's limits. */
+  /** The default limits, which are the same as etcd's. */
   public static final TransportOptions DEFAULT =
       new TransportOptions(1_572_864, 0xffff_ffffL, 5_000, 7_200_000, 20_000);
 

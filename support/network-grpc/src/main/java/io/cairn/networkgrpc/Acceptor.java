@@ -79,8 +79,8 @@ final class Acceptor {
   /**
    * Limits the input buffered for unknown callers, because any client can pose as a member that is
    * not in the member list. Together, such callers may buffer only as much as one stream can. The
-   * stream that has just grown stays, so that a caller which stalls in the middle of a batch cannot
-   * block a real member.
+   * stream whose buffer has just grown stays open, so that a caller that stalls in the middle of a
+   * batch cannot block a real member.
    */
   private void limitUnknownCallers(Inbound grown) {
     if (!table.isUnknown(grown.peer())) {

@@ -12,7 +12,10 @@ import java.util.List;
 /** Sends and receives batches of frames on either side of an HTTP/2 stream. */
 @OnLane("peer-network")
 final class BatchStream implements Http2Stream.Listener {
-  /** The most data in flight or unprocessed, in addition to a batch that is being received. */
+  /**
+   * The maximum number of bytes in flight or unprocessed, not counting a batch that is being
+   * received.
+   */
   static final int WINDOW_BYTES = 4 << 20;
 
   /** Receives the events of a stream. */

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class Callbacks {
   private static final Receiver IGNORE = (from, message) -> {};
 
-  // Each is written once when it is registered, and read by the loop; they are independent.
+  // Each callback is written once when it is registered, and read by the loop. The callbacks are
+  // independent of each other.
   private final Map<Channel, Receiver> receivers = new ConcurrentHashMap<>();
   volatile Responder responder =
       (from, request) ->

@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a {@link Link}. It passes its events to the link, which ignores earlier attempts.
- * Until it is {@link #established}, it fails if its deadline passes or its host's address changes.
+ * One call of a {@link Link}. The attempt passes its events to the link, which ignores earlier
+ * attempts. Until the attempt is {@link #established}, it fails if its deadline passes or its
+ * host's address changes.
  */
 @OnLane("peer-network")
 final class ConnectionAttempt implements OutgoingCall.Listener {
@@ -89,9 +90,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   /**
-   * The timeout of this attempt. TLS extends it, because the duration of a handshake depends on
-   * processors and name servers, not on the election timeout. An aborted attempt also has to repeat
-   * all of the work.
+   * The timeout of this attempt. It is longer with TLS, because the duration of a TLS handshake
+   * depends on CPU speed and DNS, not on the election timeout. An aborted attempt also has to
+   * repeat all of the work.
    */
   private long timeoutMillis() {
     return environment.options().silenceMillis()

@@ -84,7 +84,7 @@ final class DialSchedule {
 
   /**
    * Records a failure and returns the pause in nanoseconds. The pause doubles with each failure.
-   * Half of it is random, so that members do not reconnect at the same time.
+   * Half of the pause is random, so that members do not reconnect at the same time.
    */
   long failed() {
     long millis = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, DOUBLINGS_MAX));

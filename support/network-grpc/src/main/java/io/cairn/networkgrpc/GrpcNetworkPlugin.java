@@ -13,13 +13,16 @@ import java.net.InetAddress;
 
 /** Connects the members by gRPC. */
 public final class GrpcNetworkPlugin implements NetworkPlugin {
-  /** The space in a message in addition to the largest request, for the envelope of an entry. */
+  /**
+   * The bytes by which a message may exceed the largest request, to hold the metadata of a log
+   * entry.
+   */
   private static final int ENVELOPE_BYTES = 4 << 20;
 
   /**
-   * The minimum size limit for messages, which fits the largest log entry (14 MiB). This member's
-   * request limit is not enough: peers may have another limit, and the log may hold data written
-   * under an earlier one.
+   * The minimum size limit for messages, large enough for the largest log entry (14 MiB). This
+   * member's request limit is not enough: peers may have another limit, and the log may hold data
+   * written under an earlier limit.
    */
   public static final int MESSAGE_BYTES_MIN = 18 << 20;
 

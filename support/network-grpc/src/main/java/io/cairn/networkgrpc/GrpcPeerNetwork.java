@@ -35,10 +35,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the addresses, while other
  * parts of the server start; callers are told that the member is starting. {@link #ask} works from
- * the beginning, because a joining member needs it to learn its id. When the id is known, the state
- * is recovered, and receivers, responder, watcher, gate and description are registered, {@link
- * #start} accepts members and connects to those named by {@link #reach}, before or later. {@link
- * #stop} sends what can be sent at once and closes everything; the network cannot be started again.
+ * the beginning, because a joining member needs it to learn its id. Call {@link #start} once the id
+ * is known, the state is recovered, and the receivers, responder, watcher, gate and description are
+ * registered. The network then accepts members and connects to those named by {@link #reach}, which
+ * may be called before or after the start. {@link #stop} sends what can be sent at once and closes
+ * everything; the network cannot be started again.
  *
  * <p><b>Threads.</b> All methods may be called by any thread; callbacks and the completions of
  * returned stages run on the network's own lane and must return quickly. Only {@code bind} and
@@ -210,7 +211,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       for (Peer peer : table.all()) {
         peer.close(null, "the member is stopping");
       }
-      // Queued after the writes that the links still have pending.
+      // This task is queued after the pending writes of the links.
       running.execute(() -> closed.complete(null));
     });
     closed.join();
@@ -362,7 +363,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     NameLookup lookup;
     synchronized (this) {
       if (isStopped) {
-        // Lanes stop after the network, so their tasks may still call this.
+        // Lanes stop after the network, so their tasks may still call this method.
         return CompletableFuture.failedStage(new IOException("the peer network has been stopped"));
       }
       running = requireLoop();
@@ -372,7 +373,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     try {
       address = PeerUrl.parse(url);
       if (address.isSecure()) {
-        var _ = tls.outgoing(); // Reads the files on this thread, not on the loop.
+        var _ = tls.outgoing(); // Read the TLS files on this thread, not on the loop.
       }
     } catch (IllegalArgumentException | IOException e) {
       return CompletableFuture.failedStage(e);

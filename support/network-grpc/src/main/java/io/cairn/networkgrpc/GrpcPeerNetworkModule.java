@@ -18,7 +18,7 @@ public interface GrpcPeerNetworkModule {
     return new GrpcNetworkPlugin();
   }
 
-  /** Lets the distribution's own modules inject the part. */
+  /** Lets the distribution's own modules inject the peer network. */
   @Provides
   static PeerNetwork network(PluginContext context) {
     return context.get(PeerNetwork.class);

@@ -22,8 +22,8 @@ import java.util.List;
  * @param incarnation the random id of the sender's data directory
  * @param boot how often that directory has been started
  * @param urls the sender's peer URLs
- * @param evidence evidence about the sender's directory for the other member's gate; empty in
- *     earlier versions
+ * @param evidence the history of the sender's data directory, which the other member's gate checks;
+ *     empty in earlier versions
  */
 record Handshake(
     long clusterId,

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream opened by an accepted member.
  *
- * <p>Batches are read only while few requests await a response and the member reads the responses.
+ * <p>Batches are read only while few requests await a response and the other member keeps reading
+ * the responses.
  */
 @OnLane("peer-network")
 final class Inbound implements BatchStream.Receiver {
@@ -105,7 +106,7 @@ final class Inbound implements BatchStream.Receiver {
                   peer.id(), field("channel", channel.name()), field("error", e.reason())));
       end(Status.INVALID_ARGUMENT.withDescription(e.reason()));
     } catch (RuntimeException e) {
-      // A message that a receiver cannot process ends the stream, not the process: its sender may
+      // A message that a receiver cannot process ends the stream, not the process: the sender may
       // be faulty.
       peer.metrics().receivedFailures.increment();
       environment
@@ -209,7 +210,7 @@ final class Inbound implements BatchStream.Receiver {
   private void end(Status status, HeaderField... metadata) {
     if (!isClosed) {
       isClosed = true;
-      batches.discard(); // Discard first, because the caller may never read the trailers.
+      batches.discard(); // Free the input now: the caller may never read the trailers.
       stream.writeTrailers(
           isOpened
               ? GrpcHeaders.trailers(status, metadata)

@@ -119,9 +119,9 @@ final class Link {
   }
 
   /**
-   * Sets the member's addresses for the next connection. An established connection stays open: the
-   * member may listen at its new address only after a restart, and all members may get new
-   * addresses before the first of them restarts.
+   * Sets the member's addresses for the next connection. An established connection stays open,
+   * because the member might not listen at its new address until it restarts. All members may get
+   * new addresses before any of them restarts.
    */
   void reach(List<PeerUrl> addresses) {
     if (state == State.CLOSED || !schedule.list(addresses)) {
@@ -151,7 +151,10 @@ final class Link {
     }
   }
 
-  /** Ends a pause, because the next attempt will probably succeed. */
+  /**
+   * Ends the pause between connection attempts early, because the next attempt will probably
+   * succeed.
+   */
   void hurry() {
     if (state == State.PAUSING) {
       resume();

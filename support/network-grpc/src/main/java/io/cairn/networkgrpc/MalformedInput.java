@@ -7,7 +7,9 @@ final class MalformedInput extends Exception {
 
   private final String reason;
 
-  /** Has no stack trace, which would say nothing about the sender's error. */
+  /**
+   * Creates the exception without a stack trace, which would say nothing about the sender's error.
+   */
   MalformedInput(String message) {
     super(message, null, false, false);
     this.reason = message;

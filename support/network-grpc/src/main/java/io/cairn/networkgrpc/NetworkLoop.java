@@ -94,7 +94,10 @@ final class NetworkLoop implements Lane {
     }
   }
 
-  /** Runs a task as the lane's outermost call, on this thread: no exception may escape (X3). */
+  /**
+   * Runs a task of the lane on the calling thread, as the outermost call. No exception may escape
+   * (X3).
+   */
   void run(Runnable task) {
     try {
       task.run();

@@ -26,7 +26,9 @@ final class OutgoingCall {
 
     void received(Bytes batch);
 
-    /** More can be sent. First called when the connection is established. */
+    /**
+     * Called when more data can be sent. The first call comes when the connection is established.
+     */
     void writable();
 
     /** Called when the call has ended for a reason other than {@link #close}. */
@@ -57,7 +59,8 @@ final class OutgoingCall {
 
   /** Takes over the channel. Netty connects it in a later task of the loop. */
   void begin(ChannelFuture connecting) {
-    // Without file descriptors there is no channel, and so no event loop for a listener.
+    // If the process is out of file descriptors, no channel was created, and so there is no event
+    // loop to run a listener.
     if (connecting.cause() != null) {
       failToConnect(connecting.cause());
       return;

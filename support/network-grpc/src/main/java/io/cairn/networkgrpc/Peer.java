@@ -68,12 +68,12 @@ final class Peer {
     return id;
   }
 
-  /** The counters; any thread. */
+  /** The counters. Any thread may call this. */
   PeerMetrics metrics() {
     return metrics;
   }
 
-  /** The number of dropped messages to the member; any thread. */
+  /** The number of dropped messages to the member. Any thread may call this. */
   long dropped() {
     return links.values().stream().mapToLong(Link::dropped).sum();
   }
@@ -91,19 +91,19 @@ final class Peer {
     return pendingRequests;
   }
 
-  /** Sends a message, or drops it; any thread. */
+  /** Sends a message, or drops it. Any thread may call this. */
   void send(Channel channel, Bytes message) {
     var _ = link(channel).offer(Frame.message(message));
   }
 
-  /** Sends a request; any thread. */
+  /** Sends a request. Any thread may call this. */
   void request(Bytes request, long timeoutNanos, CompletableFuture<Bytes> response) {
     environment
         .loop()
         .execute(() -> pendingRequests.ask(link(Channel.KERNEL), request, timeoutNanos, response));
   }
 
-  /** How long the connection has been up; any thread. */
+  /** How long the connection has been up. Any thread may call this. */
   long connectedNanos() {
     Long since = connectedSince;
     return since == null ? PeerNetwork.DISCONNECTED : environment.time().nanos() - since;
@@ -166,8 +166,8 @@ final class Peer {
   }
 
   /**
-   * Registers a run of the member: streams of a former run are closed before messages of this one
-   * are handled.
+   * Registers the current run of the member's process. Streams from before its restart are closed
+   * before any message of the new run is handled.
    *
    * @param via the link that connected to it, which stays open
    * @return whether the run is new; the watcher has been notified then
@@ -220,8 +220,9 @@ final class Peer {
 
   /**
    * Removes a disconnected caller that is not a known member, unless this member is still
-   * connecting back to it. If this member has lost its data directory, only the other members know
-   * that. They close their connections, and give the reason when this member connects back.
+   * connecting back to it. The exception matters if this member has lost its data directory, which
+   * only the other members can detect. They close their connections, and report the reason when
+   * this member connects back.
    */
   private void forgetIfUnheard() {
     if (inbounds.isEmpty() && !isAccepting && !link(Channel.CONSENSUS).isConnecting()) {

@@ -38,7 +38,10 @@ public record PeerNetworkOptions(
    */
   private static final int CONNECTIONS_MAX = 256;
 
-  /** Enough to establish a connection on a busy machine and over a slow network. */
+  /**
+   * The minimum timeout, long enough to establish a connection on a busy machine and over a slow
+   * network.
+   */
   private static final long SILENCE_MILLIS_MIN = 1000;
 
   /** Validates the settings. */

@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Bounds the connections to the peer port, and passes those that speak HTTP/2 to gRPC. HTTP/1.1
  * clients get {@link PeerHttpEndpoints}; other connections are closed and logged.
  *
- * <p><b>Bound.</b> The port needs no login. A connection counts as a stranger unless it carries the
- * stream of a member in the member list. That includes the time of its TLS handshake. When there
- * are too many connections, a stranger is {@link Eviction evicted}. So strangers can neither keep a
- * member out nor disconnect one.
+ * <p><b>Bound.</b> The port does not require authentication. A connection counts as a stranger
+ * unless it carries the stream of a member in the member list. Every connection is a stranger
+ * during its TLS handshake. When there are too many connections, a stranger is {@link Eviction
+ * evicted}. So strangers can neither keep a member out nor disconnect one.
  */
 @OnLane("peer-network")
 final class PeerPort {

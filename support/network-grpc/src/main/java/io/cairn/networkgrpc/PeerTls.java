@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 final class PeerTls {
   private final TlsProvider provider;
 
-  // Written once, or by two threads at the same time with equal engines; read by the loop.
+  // Written once, or twice with equivalent values if two threads race. The loop reads it.
   private volatile @Nullable TlsEngines outgoing;
 
-  // Written before the first connection, read by the loop; null for the host of each URL.
+  // Written before the first connection, read by the loop; null if certificates must match the host
+  // of each URL.
   private volatile @Nullable String expectedName;
 
   PeerTls(TlsProvider provider) {
@@ -32,7 +33,7 @@ final class PeerTls {
     if (addresses.stream().noneMatch(each -> each.security().offersTls())) {
       return new TlsGate("peer", null, log);
     }
-    var _ = outgoing(); // Other members probably use TLS too. Load now, off the loop.
+    var _ = outgoing(); // Peers probably use TLS too, so load it now, off the loop.
     return new TlsGate("peer", provider.open(Role.PEER_LISTENER), log);
   }
 

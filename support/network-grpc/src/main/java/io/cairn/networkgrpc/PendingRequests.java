@@ -37,7 +37,8 @@ final class PendingRequests {
       return;
     }
     long id = ++lastId;
-    // Registered before it is sent, because sending may find that the link has just broken.
+    // Register the request before sending it, because sending may find that the link has just
+    // broken.
     waiting.put(
         id,
         new Waiting(
@@ -53,7 +54,7 @@ final class PendingRequests {
   /** Completes a request with its response. */
   void onResponse(long id, Bytes response) {
     Waiting done = waiting.remove(id);
-    if (done != null) { // A request is missing if its response arrives too late.
+    if (done != null) { // The request is no longer pending if its response arrives too late.
       done.timeout.cancel();
       done.response.complete(response);
     }

@@ -13,13 +13,13 @@
  *   <li>After that, each gRPC message is a {@code FrameBatch}: frames that were queued together are
  *       sent together.
  *   <li>A {@code Link} is one outgoing stream with its bounded {@code Outbox}, and reconnects by
- *       itself; an {@code Inbound} is one accepted stream, which requests more only after the
- *       previous batch has been processed.
+ *       itself; an {@code Inbound} is one accepted stream, which reads the next batch only after
+ *       the previous batch has been processed.
  * </ul>
  *
- * <p>Everything except queuing happens on one event loop, {@code NetworkLoop}, which is a lane. A
- * single member has a bound port and nothing else: connections, and the classes for them, are
- * created with the first other member.
+ * <p>Everything except queuing happens on one event loop, {@code NetworkLoop}, which is a lane. The
+ * member of a single-member cluster only binds its port. Connections are created, and their classes
+ * loaded, when the first other member appears.
  *
  * <p>This is an adapter: it may know gRPC, Netty and sockets. It must never look inside a message,
  * nor decide which members belong to the cluster.

@@ -18,11 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one owner the exclusive use of a directory (S9), against other processes and other owners
- * in this one, whichever path leads to the directory. Storage engines and members use it.
+ * Gives one owner the exclusive use of a directory (S9). The lock excludes other processes and
+ * other owners in this process, whichever path they use for the directory. Storage engines and
+ * members use it.
  *
  * <p>The locked file also remembers whether the engine's creation was completed, so that a lost
- * data file is not taken for a new engine.
+ * data file is not mistaken for the empty directory of a new engine.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> May block on I/O, but never waits for the lock.
  * <b>Ownership.</b> The caller closes it, after closing everything else that the engine has open.

@@ -3,10 +3,10 @@
  * Tools for backends that keep files: an exclusive lock on a directory (S9), and unpacking of
  * native libraries.
  *
- * <p>Its use is optional; it is not part of a backend's contract. It is in the SPI because backends
- * share nothing else, and because all of them, from any class loader, must share the lock within
- * the process. It is the only package of the SPI that touches files, and it must never know what an
- * engine keeps in them.
+ * <p>This package is optional; it is not part of a backend's contract. It is in the SPI because
+ * backends share nothing else, and because all of them, from any class loader, must share the lock
+ * within the process. It is the only package of the SPI that touches files, and it must never know
+ * what an engine keeps in them.
  *
  * <p>Start reading at {@link io.cairn.spi.storage.files.DirectoryLock}.
  */

@@ -64,8 +64,8 @@ public final class SocketClient {
 
   /**
    * The bytes of the request. A read fails if the request exceeds the size limit or the client's
-   * memory. Use {@link InputStream#readNBytes(int)} for a length that the client has sent, because
-   * it allocates memory only as bytes arrive.
+   * memory limit. Use {@link InputStream#readNBytes(int)} for a length that the client has sent,
+   * because it allocates memory only as bytes arrive.
    */
   public InputStream input() {
     return input;
@@ -76,7 +76,7 @@ public final class SocketClient {
     return store;
   }
 
-  /** The caller for requests that have one result. It is anonymous until {@link #logIn}. */
+  /** The caller to use for unary requests. It is anonymous until {@link #logIn}. */
   public Caller caller() {
     return new Caller(token, null, false, false, new Call(address, account));
   }
