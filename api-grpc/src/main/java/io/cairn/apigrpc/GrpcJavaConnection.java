@@ -37,7 +37,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that grpc-java serves. It sees each frame before grpc-java does, and charges the connection's memory account for the streams and for the requests that grpc-java buffers.
+ * A connection that grpc-java serves. It sees each frame before grpc-java does, and charges the
+ * connection's memory account for the streams and for the requests that grpc-java buffers.
  *
  * <p>The server has a direct executor, so grpc-java starts a call while it reads the headers of the
  * stream. A new call therefore belongs to the stream whose headers are being read.

@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a server of grpc-java on each client address.
  *
- * <p>The connection limit, TLS and the detection of HTTP/1.1 are shared with the built-in server. They run before grpc-java as a protocol negotiator, which is an internal interface of grpc-java.
+ * <p>The connection limit, TLS and the detection of HTTP/1.1 are shared with the built-in server.
+ * They run before grpc-java as a protocol negotiator, which is an internal interface of grpc-java.
  */
 final class GrpcJavaListener {
   /** The heap that grpc-java and Netty's HTTP/2 codec add to an idle connection. */

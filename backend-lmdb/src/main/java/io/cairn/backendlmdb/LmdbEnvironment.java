@@ -31,9 +31,10 @@ import org.lmdbjava.TxnFlags;
  * An open data file with its tables.
  *
  * <p>LMDB maps its file into memory, and the file cannot outgrow the map. The map therefore has its
- * final size from the beginning. The map takes only address space, of which a process has 128 TiB. It takes neither memory nor disk space, since the file is only as large as the data. So no reader ever waits for
- * the map to be enlarged. Where address space is limited ({@code ulimit -v}), the largest possible
- * map is used; the map can become full only in that case.
+ * final size from the beginning. The map takes only address space, of which a process has 128 TiB.
+ * It takes neither memory nor disk space, since the file is only as large as the data. So no reader
+ * ever waits for the map to be enlarged. Where address space is limited ({@code ulimit -v}), the
+ * largest possible map is used; the map can become full only in that case.
  */
 final class LmdbEnvironment implements AutoCloseable {
   static final String DATA = "data.mdb";

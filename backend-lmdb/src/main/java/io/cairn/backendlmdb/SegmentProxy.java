@@ -14,9 +14,9 @@ import org.lmdbjava.BufferProxy;
 /**
  * Passes keys and values between lmdbjava and the backend as memory segments.
  *
- * <p>The proxies of lmdbjava either require JDK packages to be opened to them, or allocate native memory for
- * every key and copy every value that a cursor passes. A segment that this proxy returns points
- * into LMDB's map, and is valid only while its transaction is open.
+ * <p>The proxies of lmdbjava either require JDK packages to be opened to them, or allocate native
+ * memory for every key and copy every value that a cursor passes. A segment that this proxy returns
+ * points into LMDB's map, and is valid only while its transaction is open.
  */
 final class SegmentProxy extends BufferProxy<MemorySegment> {
   static final SegmentProxy INSTANCE = new SegmentProxy();

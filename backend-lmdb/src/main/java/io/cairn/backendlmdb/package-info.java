@@ -3,7 +3,8 @@
  * A storage backend on LMDB: a B+tree in one file that is read through a memory map.
  *
  * <p>A table is a named database of one environment. Every commit is a write transaction that is
- * synced before it returns, so every commit is a barrier. Pages that are still in use are never overwritten. The meta page, which is written last, identifies the current state. So a crash
+ * synced before it returns, so every commit is a barrier. Pages that are still in use are never
+ * overwritten. The meta page, which is written last, identifies the current state. So a crash
  * leaves the state after some commit. The modes of LMDB that sync less (NOSYNC, NOMETASYNC,
  * MAPASYNC, WRITEMAP) give up this guarantee and must never be used here.
  *

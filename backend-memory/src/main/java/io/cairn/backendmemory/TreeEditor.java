@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Builds the next version of a {@link Tree}.
  *
  * <p>A node is copied the first time this edit changes it and changed in place from then on, so a
- * large batch of ascending keys copies one path and then only fills new leaves. If a key is appended to a full leaf, the leaf is not split in half; the key starts a new leaf. That keeps the leaves of a table of ascending keys full.
+ * large batch of ascending keys copies one path and then only fills new leaves. If a key is
+ * appended to a full leaf, the leaf is not split in half; the key starts a new leaf. That keeps the
+ * leaves of a table of ascending keys full.
  */
 final class TreeEditor {
   private final Node.Edit edit = new Node.Edit();

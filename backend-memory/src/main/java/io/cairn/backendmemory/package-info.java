@@ -4,7 +4,9 @@
  * backends are compared with.
  *
  * <p>A table is a persistent B+tree: a commit copies the nodes that it changes and publishes all
- * new roots at once, so a view is one reference. The only cost of a view is that it keeps replaced nodes in memory. The backend uses no files, clocks or threads, and never interprets keys or values.
+ * new roots at once, so a view is one reference. The only cost of a view is that it keeps replaced
+ * nodes in memory. The backend uses no files, clocks or threads, and never interprets keys or
+ * values.
  *
  * <p>Start reading at {@link io.cairn.backendmemory.MemoryEngine}, then {@link
  * io.cairn.backendmemory.TreeEditor}.

@@ -195,7 +195,8 @@ final class RocksDbEngine implements StorageEngine {
    * Returns when the files and the manifest that names them are synced.
    *
    * <p>RocksDB 11.8 may end a flush of several families too early if a flush that it started
-   * automatically is still in progress: it then compares the write buffer id of one family with that of another family. So each family that still has a buffer to flush is flushed again
+   * automatically is still in progress: it then compares the write buffer id of one family with
+   * that of another family. So each family that still has a buffer to flush is flushed again
    * separately. That keeps the families consistent, because there is no commit between the two
    * flushes.
    */

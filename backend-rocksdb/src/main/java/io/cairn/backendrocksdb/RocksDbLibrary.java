@@ -11,7 +11,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads the native library from {@code java.library.path} if a file there has the same name as in RocksDB's jar. Otherwise the library is unpacked once into a directory of the member.
+ * Loads the native library from {@code java.library.path} if a file there has the same name as in
+ * RocksDB's jar. Otherwise the library is unpacked once into a directory of the member.
  *
  * <p>RocksDB's own loader would unpack 17 MB into the temporary directory at every start, and leave
  * it there when the process is killed.

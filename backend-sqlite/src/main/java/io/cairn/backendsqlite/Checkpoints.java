@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs checkpoints, which copy SQLite's log into its file, while commits and views continue.
  *
- * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the log and no view needs the log. The next commit then restarts the log. Under constant commits, a concurrent checkpoint may never reach the
- * end. So when the log has become long, the writer runs a checkpoint itself, without concurrent commits;
- * most of the log is in the file by then. Only views that are older than the log's end can keep it
- * growing, for as long as they are open.
+ * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the
+ * log and no view needs the log. The next commit then restarts the log. Under constant commits, a
+ * concurrent checkpoint may never reach the end. So when the log has become long, the writer runs a
+ * checkpoint itself, without concurrent commits; most of the log is in the file by then. Only views
+ * that are older than the log's end can keep it growing, for as long as they are open.
  */
 final class Checkpoints implements AutoCloseable {
   /** The amount of uncheckpointed log at which the background thread starts a checkpoint. */

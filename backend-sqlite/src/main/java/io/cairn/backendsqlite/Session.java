@@ -15,7 +15,8 @@ import java.util.Map;
  * A connection that keeps its prepared statements.
  *
  * <p>A statement is borrowed by one user at a time. A SQL string that contains a varying number
- * must use {@link #runOnce}: SQLite needs about 2 KiB for each statement that is kept. This class is as thread-safe as a SQLite connection.
+ * must use {@link #runOnce}: SQLite needs about 2 KiB for each statement that is kept. This class
+ * is as thread-safe as a SQLite connection.
  */
 final class Session implements AutoCloseable {
   /** The number of idle statements that are kept for one SQL string. */

@@ -76,9 +76,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member's store, assembled from its parts.
  *
- * <p>{@link #open} recovers the state of the engine; {@link #start} starts consensus from there.
- * Then the services accept requests. {@link #stop} stops the services and makes all applied entries
- * durable. {@link #close} releases the memory and the engine. It must be called after the
+ * <p>{@link #open} recovers the state of the engine; {@link #start} starts consensus from that
+ * state. Then the services accept requests. {@link #stop} stops the services and makes all applied
+ * entries durable. {@link #close} releases the memory and the engine. It must be called after the
  * environment's lanes have stopped, because reads may be running on them.
  */
 @ThreadSafe
@@ -87,7 +87,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * The runtime environment of a kernel.
    *
    * @param leaseTime the clock by which leases expire; tests advance it manually
-   * @param spareMemory the limit of the secondary cache
+   * @param spareMemory the memory limit of the secondary cache
    */
   public record Environment(
       Scheduler scheduler,
@@ -139,7 +139,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * @param consensus not started yet
    * @param network connects to the other members; it must not have delivered a request yet
    * @param access access control, not loaded yet
-   * @param authenticator identifies callers while access control is on
+   * @param authenticator identifies callers while authentication is enabled
    */
   public record Parts(
       StorageEngine engine,
@@ -170,7 +170,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private volatile @Nullable Scrub scrub;
 
   /**
-   * Recovers the state of the engine, which may take as long as reading all of it.
+   * Recovers the state of the engine, which may take as long as reading the whole engine.
    *
    * @throws io.cairn.spi.storage.StorageException if the engine fails or holds damaged records; the
    *     engine then belongs to the caller again
@@ -376,7 +376,10 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     memberLifecycle.enableJoins(mode, cluster);
   }
 
-  /** Completes, on a lane, when this member has been removed from the cluster and must stop. */
+  /**
+   * Returns a stage that completes, on a lane, when this member has been removed from the cluster
+   * and must stop.
+   */
   public CompletionStage<Void> departed() {
     return memberLifecycle.departed();
   }
@@ -431,7 +434,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     };
   }
 
-  /** Stops consensus, and makes everything applied durable in the engine. */
+  /** Stops consensus, and makes all applied entries durable in the engine. */
   public void stop() {
     replica.whenDamaged.stop();
     Optional.ofNullable(scrub).ifPresent(Scrub::stop);
@@ -442,7 +445,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     consensus.stop();
     watch.close();
     lease.close();
-    // Long reads release the engine on the background lane, which stops before close().
+    // Long-running reads close their engine views on the background lane. That lane stops before
+    // close() is called, so the reads are cancelled here.
     var _ = maintenance.stop();
     replica.stop();
   }
@@ -515,7 +519,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return replica.transfers;
   }
 
-  /** The flusher, with the engine's progress. */
+  /** The flusher, which tracks how much of the published state is in the engine. */
   public EngineFlusher flusher() {
     return replica.flush;
   }

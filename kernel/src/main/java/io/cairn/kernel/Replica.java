@@ -41,9 +41,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's copy of the replicated state: recovered from the engine, changed by applying,
- * flushed to the engine, compacted, and exchanged with other members. It does not handle requests
- * of clients.
+ * This member's copy of the replicated state: recovered from the engine, changed by applying
+ * entries, flushed to the engine, compacted, and exchanged with other members. It does not handle
+ * requests of clients.
  */
 @ThreadSafe
 final class Replica implements AutoCloseable {
@@ -101,7 +101,8 @@ final class Replica implements AutoCloseable {
     Scheduler scheduler = environment.scheduler();
     this.cache = cache;
     this.readLanes = new ReadLanes(scheduler);
-    // Without access control this member could not apply the entries of that feature level.
+    // A member without access control cannot apply the entries of the level ACCESS_CONTROL, so it
+    // supports only the levels below it.
     this.members =
         new MemberRegistry(
             parts.access().isManageable() ? FeatureLevel.NEWEST : FeatureLevel.ACCESS_CONTROL - 1);
@@ -214,14 +215,14 @@ final class Replica implements AutoCloseable {
     imageKeeper.ifPresent(ImageKeeper::start);
   }
 
-  /** Stops compaction, and makes everything applied durable in the engine. */
+  /** Stops compaction, and makes all applied entries durable in the engine. */
   void stop() {
     compactor.stop();
     flush.close();
     imageKeeper.ifPresent(ImageKeeper::stop);
   }
 
-  /** Releases everything except the engine, if no kernel was created. */
+  /** Releases everything except the engine. Call it if the kernel could not be created. */
   void discard() {
     cache.close();
     statePublisher.state().store().index().close();

@@ -50,7 +50,8 @@ final class Bootstrap {
   /**
    * The ids of the member.
    *
-   * @param joinedMembers the members of the running cluster that it joins; empty if it creates a new cluster
+   * @param joinedMembers the members of the running cluster that it joins; empty if it creates a
+   *     new cluster
    */
   record Outcome(long clusterId, long memberId, List<Member> joinedMembers) {}
 

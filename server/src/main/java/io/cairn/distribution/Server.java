@@ -45,9 +45,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member from start to stop.
  *
- * <p>A start first binds all addresses, so that probes and metrics respond. It then starts the parts in this order: directory, engine, recovery, consensus, other members, clients. The started parts are
- * stopped in reverse order, also when a later step fails. A leader transfers leadership before it
- * disconnects its clients.
+ * <p>A start first binds all addresses, so that probes and metrics respond. It then starts the
+ * parts in this order: directory, engine, recovery, consensus, other members, clients. The started
+ * parts are stopped in reverse order, also when a later step fails. A leader transfers leadership
+ * before it disconnects its clients.
  */
 public final class Server {
   /**

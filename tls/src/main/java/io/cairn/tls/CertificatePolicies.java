@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member accepts any policy, so a chain fails only if it requires an explicit policy and its
  * certificates have no policy in common. That depends only on the lowest level of the RFC's policy
- * tree, which is a set. Each of the three counters is the number of further certificates after which a
- * rule takes effect.
+ * tree, which is a set. Each of the three counters is the number of further certificates after
+ * which a rule takes effect.
  *
  * @param asserted the policies of the certificate
  * @param mappings the policies that stand for others below this CA

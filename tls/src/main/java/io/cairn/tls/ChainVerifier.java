@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Searches for a valid chain from a certificate to a trusted CA, by the rules of Go's {@code
  * crypto/x509}, which decide what etcd accepts.
  *
- * <p>The JDK's PKIX validator is more lenient in some checks and stricter in others. It takes only the name and key of a
- * trusted CA, whereas Go also checks its dates and constraints. It enforces the key usage of the
- * leaf, which Go ignores, and ignores the extended key usage of CAs, which Go enforces.
+ * <p>The JDK's PKIX validator is more lenient in some checks and stricter in others. It takes only
+ * the name and key of a trusted CA, whereas Go also checks its dates and constraints. It enforces
+ * the key usage of the leaf, which Go ignores, and ignores the extended key usage of CAs, which Go
+ * enforces.
  *
  * <p>The search is depth-first and tries trusted CAs before intermediates. The order of the
  * intermediates does not matter, and unneeded ones are ignored. An instance serves one search.

@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a call of grpc-java to an {@link EventLoopCall}, and charges the memory account for its unsent responses.
+ * Connects a call of grpc-java to an {@link EventLoopCall}, and charges the memory account for its
+ * unsent responses.
  *
  * <p>grpc-java buffers any number of messages. It reports only whether the buffered bytes are below
  * a threshold. This class sets that threshold to one byte, so that it learns when the buffer is

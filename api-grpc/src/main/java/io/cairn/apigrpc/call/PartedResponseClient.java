@@ -11,7 +11,8 @@ import io.cairn.spi.environment.OnLane;
 @OnLane("event loop of the connection")
 public interface PartedResponseClient extends ResponseClient {
   /**
-   * Sends some fields of the response. The call's final message then contains only the remaining fields.
+   * Sends some fields of the response. The call's final message then contains only the remaining
+   * fields.
    *
    * @param whenWritten runs when the memory of the fields has been freed, unless the call ends
    *     first

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * small ones at once, large ones when the {@link RequestMemoryLimiter} has memory for them.
  *
  * <p>Data stays outside the heap until its message is complete and wanted. Flow control keeps it
- * below {@link #WINDOW_BYTES}, so the rest of a large request stays with the client. The size of a request is known from its prefix. A large request is admitted only if its caller has logged in; then the client may send all of it. Data that has not been admitted is charged to the connection.
+ * below {@link #WINDOW_BYTES}, so the rest of a large request stays with the client. The size of a
+ * request is known from its prefix. A large request is admitted only if its caller has logged in;
+ * then the client may send all of it. Data that has not been admitted is charged to the connection.
  */
 @OnLane("event loop of the connection")
 public final class RequestReader {

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The codes and messages of every refusal, as etcd 3.7 sends them.
  *
  * <p>Clients of every language compare the messages, several for equality, so they must match
- * etcd's exactly. For two refusals, etcd sends a different code than it declares, and so does this class: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are
- * sent as {@code UNKNOWN}. Messages that etcd does not have begin with {@code cairn:}.
+ * etcd's exactly. For two refusals, etcd sends a different code than it declares, and so does this
+ * class: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are sent as {@code
+ * UNKNOWN}. Messages that etcd does not have begin with {@code cairn:}.
  */
 public final class StatusMapping {
 

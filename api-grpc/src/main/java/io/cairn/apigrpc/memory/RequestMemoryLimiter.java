@@ -8,11 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the bytes of large requests, from the time their first byte reaches the heap until they have a response.
+ * Bounds the bytes of large requests, from the time their first byte reaches the heap until they
+ * have a response.
  *
- * <p>A large request needs a reservation, called a {@link Place}. The reservation is granted from the budget, or waits in a queue. While it waits, {@code RequestReader} keeps the client from sending the rest of the request. So the requests of any number of clients never exceed the budget. If {@link #WAITING_MAX}
- * requests are queued already, further ones are refused. Small requests need no reservation and
- * never wait.
+ * <p>A large request needs a reservation, called a {@link Place}. The reservation is granted from
+ * the budget, or waits in a queue. While it waits, {@code RequestReader} keeps the client from
+ * sending the rest of the request. So the requests of any number of clients never exceed the
+ * budget. If {@link #WAITING_MAX} requests are queued already, further ones are refused. Small
+ * requests need no reservation and never wait.
  *
  * <p>The queue is served in order. A request that is larger than the budget is admitted when no
  * other request holds a reservation.

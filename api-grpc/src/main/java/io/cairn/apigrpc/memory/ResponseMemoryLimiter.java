@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of large responses, from the time the store reads them until they are written to the socket.
+ * Bounds the memory of large responses, from the time the store reads them until they are written
+ * to the socket.
  *
  * <p>The store collects a large response on the heap, and the transport takes a complete response
  * into its buffers, however slowly the client reads. A few clients that request large ranges and do
@@ -32,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
  *       decides when.
- *   <li>Any other read is aborted, releases its memory, and waits in the queue to start again with twice as much memory as it last needed. A read may use twice the budget if no other read is in flight; a larger read is always refused. A queued read waits as long as its client waits and earlier calls make progress.
+ *   <li>Any other read is aborted, releases its memory, and waits in the queue to start again with
+ *       twice as much memory as it last needed. A read may use twice the budget if no other read is
+ *       in flight; a larger read is always refused. A queued read waits as long as its client waits
+ *       and earlier calls make progress.
  *   <li>A response that is complete already waits in the same queue only for a while, because its
  *       memory is in use. After that it is refused.
  * </ul>

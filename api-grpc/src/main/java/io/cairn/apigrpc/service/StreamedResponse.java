@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Sends a message that is too large to hold in memory.
  *
  * <p>Its length is sent first, then part after part: the next part is read while one is being
- * written. The message therefore takes the memory of two parts, however large it is and however slowly the
- * client reads.
+ * written. The message therefore takes the memory of two parts, however large it is and however
+ * slowly the client reads.
  *
  * <p>A part may fail after the message has begun: compaction may have removed its revision, or the
  * engine is damaged. If the trailers came in the middle of a message, clients would only report a

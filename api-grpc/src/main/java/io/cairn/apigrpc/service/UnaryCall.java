@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * the call. An immediate result is written at once. A result that completes later, on a lane of the
  * store, is stored in {@link #result} or {@link #failure} and written by the loop.
  *
- * <p>The memory of the request stays charged to the connection until the store has responded, even if the client cancels the call
- * or disconnects, because the store keeps it that long.
+ * <p>The memory of the request stays charged to the connection until the store has responded, even
+ * if the client cancels the call or disconnects, because the store keeps it that long.
  */
 final class UnaryCall<Q, R> extends EventLoopCall
     implements BiConsumer<@Nullable R, @Nullable Throwable> {

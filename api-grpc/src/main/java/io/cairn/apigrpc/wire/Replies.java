@@ -112,7 +112,8 @@ public final class Replies {
   }
 
   /**
-   * Writes the fields before the events of a {@code WatchResponse}; the events are already encoded, and are sent unchanged.
+   * Writes the fields before the events of a {@code WatchResponse}; the events are already encoded,
+   * and are sent unchanged.
    *
    * @param reasons returns the message that explains why a watcher could not be created, or has
    *     ended

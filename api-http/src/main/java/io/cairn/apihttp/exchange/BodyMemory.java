@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory for the body of one request, which is charged to its connection.
  *
- * <p>As with gRPC, a large body is not read until its client has logged in and memory has been reserved for the body. Many concurrent large requests are thus served in turn instead of being refused. A client that then stops sending
- * loses its reservation if other requests are queued.
+ * <p>As with gRPC, a large body is not read until its client has logged in and memory has been
+ * reserved for the body. Many concurrent large requests are thus served in turn instead of being
+ * refused. A client that then stops sending loses its reservation if other requests are queued.
  */
 @OnLane("event loop of the connection")
 public final class BodyMemory {

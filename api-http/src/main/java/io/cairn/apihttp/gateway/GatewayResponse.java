@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the messages of a gateway call as text, a piece at a time and only while the client reads.
  *
- * <p>A message is queued in its protobuf encoding, and its text is never in memory as a whole. A unary call reserves the memory for its single response. The messages of a stream are charged to
+ * <p>A message is queued in its protobuf encoding, and its text is never in memory as a whole. A
+ * unary call reserves the memory for its single response. The messages of a stream are charged to
  * the connection.
  */
 @OnLane("event loop of the connection")

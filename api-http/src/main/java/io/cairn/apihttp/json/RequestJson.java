@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates a JSON object into an encoded request message, token by token.
  *
- * <p>Protobuf's JSON library is not used for two reasons. The library builds a tree that takes a hundred
- * times the memory of the JSON, before any limit can be checked; the encoded message is never much
- * longer than its JSON. The library also accepts JSON that the Go library, and therefore etcd, refuses: a
- * number in place of bytes, names without quotation marks, a duplicate field.
+ * <p>Protobuf's JSON library is not used for two reasons. The library builds a tree that takes a
+ * hundred times the memory of the JSON, before any limit can be checked; the encoded message is
+ * never much longer than its JSON. The library also accepts JSON that the Go library, and therefore
+ * etcd, refuses: a number in place of bytes, names without quotation marks, a duplicate field.
  */
 public final class RequestJson {
   /** The fields of each message type, by the names that JSON may use for them. */

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Changes of keys as server-sent events, which browsers and many tools understand.
  *
  * <p>The last event of a revision carries that revision as its id. A client that reconnects sends
- * the last id that it saw, and resumes after that revision. The client also gets an id before the first event, so that it misses nothing. While there are no events, the client gets ids periodically, so that compaction does not overtake its resume point.
+ * the last id that it saw, and resumes after that revision. The client also gets an id before the
+ * first event, so that it misses nothing. While there are no events, the client gets ids
+ * periodically, so that compaction does not overtake its resume point.
  */
 final class KeyEvents implements StreamFormat {
   private static final String LAST_ID = "Last-Event-ID";

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A check sends the store an ordinary request, without credentials. Its result is null if it
  * passes, and otherwise the reason to report in the response.
  *
- * <p>A member that is starting is alive but not ready. It may be recovering or waiting for a majority, and restarting it would not help in either case.
+ * <p>A member that is starting is alive but not ready. It may be recovering or waiting for a
+ * majority, and restarting it would not help in either case.
  */
 public final class HealthEndpoints {
   private static final HttpHeaders NO_SNIFFING =

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * The tokens of an OpenID Connect issuer. Signature, audience and validity are checked on a lane,
  * once for each token and set of keys.
  *
- * <p>The cache holds only the roles that exist, because a token may name hundreds of groups. After a change of users or roles, the role names are read again from the token that the client sends.
+ * <p>The cache holds only the roles that exist, because a token may name hundreds of groups. After
+ * a change of users or roles, the role names are read again from the token that the client sends.
  */
 @ThreadSafe
 final class IssuerTokens {

@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Signatures are verified on a lane, once for each token. Expiry uses the wall clock, because a
  * token is valid on every member.
  *
- * <p>Any change of users or roles invalidates a token for requests on keys. For other requests the token stays valid until {@link AccessDirectory#credentialsSince} has passed its revision, so an administrator can make several changes with one token.
+ * <p>Any change of users or roles invalidates a token for requests on keys. For other requests the
+ * token stays valid until {@link AccessDirectory#credentialsSince} has passed its revision, so an
+ * administrator can make several changes with one token.
  */
 final class JwtTokens implements Tokens {
   private static final String USER = "username";

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes and checks passwords with bcrypt, which is slow on purpose, on a separate lane.
  *
- * <p>Logins with the same name and password share one check while that check is queued, and reuse a successful check for a minute. If a thousand clients of one application log in at once, only one check runs.
+ * <p>Logins with the same name and password share one check while that check is queued, and reuse a
+ * successful check for a minute. If a thousand clients of one application log in at once, only one
+ * check runs.
  */
 @Singleton
 @ThreadSafe

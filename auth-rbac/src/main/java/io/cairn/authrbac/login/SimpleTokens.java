@@ -34,11 +34,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's simple tokens: 16 random letters, a dot, and the index of the log entry that issued the
- * token. Every member that has applied the entry accepts the token until the token has been unused on that member for too long.
+ * token. Every member that has applied the entry accepts the token until the token has been unused
+ * on that member for too long.
  *
  * <p>The entry holds a fingerprint of the letters, so a copy of the log does not reveal tokens.
  *
- * <p>When the tokens outgrow their memory, the users with the most tokens lose their least recently used tokens. A user who logs in for every request therefore does not invalidate the tokens of other users.
+ * <p>When the tokens outgrow their memory, the users with the most tokens lose their least recently
+ * used tokens. A user who logs in for every request therefore does not invalidate the tokens of
+ * other users.
  */
 @Singleton
 @ThreadSafe

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Verifies credentials in a {@link FairQueue}, and caches the valid ones until they expire.
  *
  * <p>A token may have many kilobytes, so the cache holds its SHA-256. A quarter of the cache holds
- * the most recently used credentials unhashed, so that no hash has to be computed for each request of a busy client.
+ * the most recently used credentials unhashed, so that no hash has to be computed for each request
+ * of a busy client.
  */
 @ThreadSafe
 final class TokenVerifier<V> {

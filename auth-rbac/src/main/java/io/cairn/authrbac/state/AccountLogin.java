@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The command is a login with an empty name. Its second field holds the fingerprint, the user
  * and the roles. No user has an empty name, so a member that does not know this form refuses the
- * command. That member's state still equals that of the other members, because tokens are not part of the state.
+ * command. That member's state still equals that of the other members, because tokens are not part
+ * of the state.
  *
  * @param fingerprint identifies the token
  */

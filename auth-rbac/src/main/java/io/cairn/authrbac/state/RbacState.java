@@ -133,8 +133,9 @@ record RbacState(
    * Whether the roles together permit every key of {@code range}. If the range ends before it
    * begins, only its first key is checked.
    *
-   * <p>The roles are searched one by one. A precomputed union of ranges for each user would be faster for users with many
-   * roles, but its memory would grow with the number of users times the number of permissions.
+   * <p>The roles are searched one by one. A precomputed union of ranges for each user would be
+   * faster for users with many roles, but its memory would grow with the number of users times the
+   * number of permissions.
    */
   private boolean covers(List<String> held, KeyRange range, boolean writes) {
     boolean isOneKey = range.isSingle() || range.isVoid();

@@ -16,8 +16,7 @@
  *   <li>J4 An exchange fences all earlier exchanges of its member, which then have no effect.
  *   <li>J5 The journal begins a new <em>epoch</em> whenever it detects that the database server has
  *       been restarted or replaced, and records where the former epoch ended. It appends nothing
- *       for a member
- *       that has seen an epoch or an index that the journal lacks.
+ *       for a member that has seen an epoch or an index that the journal lacks.
  *   <li>J6 Batches are dropped only below a complete snapshot.
  * </ul>
  *

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, roles and permissions as a service.
+ * The service that manages users, roles and permissions.
  *
  * <p>Changes go through the log, with hashes in place of passwords. Queries are served from the
  * local state after a read barrier.
@@ -60,7 +60,8 @@ public final class AuthFacade implements AuthService {
     this.access = access;
     this.authenticator = authenticator;
     this.log = new AuthLog(context.log());
-    // The value cache has a quarter of the heap, so the queue gets 1/512 of the heap.
+    // The queue gets 1/512 of the heap, derived from the value cache's budget of a quarter of the
+    // heap.
     this.loginQueue = new LoginQueue(context.options().memory().cacheBytes() / 128);
   }
 
@@ -136,7 +137,7 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Checks a refused caller again after a read barrier, because access control may just have been
+   * Checks a refused caller again after a read barrier, because authentication may just have been
    * disabled.
    */
   @Override
@@ -149,7 +150,10 @@ public final class AuthFacade implements AuthService {
             _ -> StoreFutures.then(context.barrier().pass(caller.call()), _ -> check.get()));
   }
 
-  /** Needs no majority, because operators raise the log level when the cluster has none. */
+  /**
+   * Authorizes the change of a setting without contacting a majority, because operators raise the
+   * log level when the cluster has lost its quorum.
+   */
   @Override
   public CompletableFuture<AuthResult> authorizeSetting(
       Caller caller, String setting, String value) {
@@ -171,7 +175,7 @@ public final class AuthFacade implements AuthService {
 
   // Queries.
 
-  /** Why a query is refused, or null. */
+  /** A permission check that returns the reason why a query is refused, or null. */
   private interface Check {
     @Nullable Reason of(Identity identity, AccessDirectory users);
   }

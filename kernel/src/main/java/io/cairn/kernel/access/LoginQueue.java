@@ -44,7 +44,8 @@ final class LoginQueue {
   }
 
   /**
-   * Runs {@code login} in its turn, unless the call has ended by then.
+   * Runs {@code login} when it reaches the head of the queue, unless the client's call has ended by
+   * then.
    *
    * @param requestBytes the memory of the name and password
    */

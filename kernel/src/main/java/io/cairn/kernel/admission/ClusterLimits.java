@@ -19,9 +19,10 @@ import java.util.function.ToLongFunction;
  * The smallest memory limits among the members. Every member has to apply what any member admits,
  * so the member with the least memory decides.
  *
- * <p>The other members are asked every five seconds while this member receives writes. The last
- * response of a member counts until the member is removed, because it must be able to catch up
- * after an outage. A member that has never responded, such as one of an older release, is ignored.
+ * <p>The other members are asked for their limits every five seconds while this member receives
+ * writes. The last response of a member counts until the member is removed, because that member
+ * must be able to catch up after an outage. A member that has never responded, such as one of an
+ * older release, is ignored.
  */
 @ThreadSafe
 final class ClusterLimits {
@@ -36,7 +37,8 @@ final class ClusterLimits {
   // Owned by the background lane. Includes this member.
   private final Map<Long, MemoryLimits> known = new TreeMap<>();
 
-  // Set by the request that starts a round, and cleared by the lane after the interval.
+  // Set by the request that starts a round of queries to the other members, and cleared by the lane
+  // when the next round is due.
   private final AtomicBoolean isFresh = new AtomicBoolean();
 
   // Written by the lane and read by requests.
@@ -49,7 +51,8 @@ final class ClusterLimits {
     known.put(context.options().memberId(), own);
     this.indexBytes = smallest(MemoryLimits::indexBytes);
     this.leases = smallest(MemoryLimits::leases);
-    // Only tests run members without a limit, and there all members have the same configuration.
+    // Only tests run a member without a limit. In those tests all members have the same
+    // configuration, so the other members are never asked for their limits.
     isFresh.set(own.indexBytes() == Long.MAX_VALUE);
   }
 
@@ -61,7 +64,10 @@ final class ClusterLimits {
     return leases;
   }
 
-  /** Asks the other members in the background, unless they were asked recently. */
+  /**
+   * Asks the other members for their memory limits in the background, unless they were asked
+   * recently.
+   */
   void refresh() {
     if (!isFresh.get() && isFresh.compareAndSet(false, true)) {
       context.background().execute(this::ask);

@@ -6,11 +6,11 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.ClientMemory;
 
 /**
- * Divides a part of the heap among three uses whose limits together exceed it.
+ * Divides a part of the heap among three consumers whose limits together exceed that part.
  *
  * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
  * second: once leases and users take more than half of the client limit, that limit shrinks, down
- * to a quarter. The value cache shrinks for both.
+ * to a quarter. The value cache comes last, and shrinks when either of the others needs the memory.
  */
 @ThreadSafe
 public final class HeapShares {

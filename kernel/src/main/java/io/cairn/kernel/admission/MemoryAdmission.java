@@ -29,8 +29,9 @@ import java.util.concurrent.atomic.LongAdder;
  * raised: writes resume as soon as there is memory again.
  *
  * <p>A compaction keeps the tombstones of its own revision. After "delete everything, then compact"
- * they would fill the index until the next compaction, which needs a newer revision, which needs a
- * put. So such tombstones count with only a quarter of their size.
+ * they would fill the index until the next compaction, and that compaction requires a newer
+ * revision, which only a put can create. To let that put through, such tombstones count with only a
+ * quarter of their size.
  */
 @ThreadSafe
 public final class MemoryAdmission {
@@ -41,8 +42,8 @@ public final class MemoryAdmission {
   static final int LEASE_BYTES = 288;
 
   /**
-   * Writes up to this cost are not counted while they are in flight. The limit on waiting proposals
-   * keeps their total to a few megabytes.
+   * A write whose estimated index memory is at most this many bytes is not counted while it is in
+   * flight. The limit on waiting proposals keeps the total of such writes to a few megabytes.
    */
   private static final long UNCOUNTED_BYTES_MAX = 256;
 

@@ -37,7 +37,10 @@ final class CompactionMetrics {
     return time.nanos();
   }
 
-  /** Records that freeing a piece has blocked applying since {@code begunNanos}. */
+  /**
+   * Records that applying has been blocked since {@code begunNanos}, while one batch of compacted
+   * records was freed.
+   */
   void paused(long begunNanos) {
     pauses.record(time.nanos() - begunNanos);
   }

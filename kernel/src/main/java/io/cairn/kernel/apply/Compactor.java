@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the records that compaction has made unreadable, in pieces between batches of entries.
+ * Deletes the records that compaction has made unreadable, in small steps (pieces) between batches
+ * of entries.
  *
  * <p>A piece delays applying for a fraction of a millisecond. On an idle member there is no pause
  * between pieces. While writes arrive, records are freed 25% faster than they are written, and no
@@ -28,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * in etcd, and records that stay are skipped quickly. When the engine falls behind, compaction
  * waits for it.
  *
- * <p>A compact revision that is raised during a pass waits for the next pass over the index;
- * otherwise frequent compactions would keep any pass from reaching the end. Records that responses
- * in progress are reading are left for a later pass ({@link RevisionPins}). When a pass has freed
- * anything, a barrier follows soon, so that the engine can return the space even without further
- * writes. The progress of compaction is local, and applying never depends on it; a member that was
- * stopped meanwhile starts again at the compact revision.
+ * <p>If the compact revision is raised during a pass over the index, the new value is used only by
+ * the next pass; otherwise frequent compactions would keep any pass from reaching the end. Records
+ * that responses in progress are reading are left for a later pass ({@link RevisionPins}). When a
+ * pass has freed anything, a durability barrier follows soon, so that the engine can return the
+ * space even without further writes. The progress of compaction is local, and applying never
+ * depends on it; a member that was stopped meanwhile starts again at the compact revision.
  */
 @ThreadSafe
 public final class Compactor {
@@ -54,7 +55,10 @@ public final class Compactor {
    */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
 
-  /** Pieces between two pauses while a client waits, if the rate allows. */
+  /**
+   * The number of pieces that run between two pauses while a client waits, if the rate limit allows
+   * them.
+   */
   private static final int PIECES_PER_TURN_AWAITED = 8;
 
   /**
@@ -92,7 +96,10 @@ public final class Compactor {
   private @Nullable ReplicatedState machine;
   private AppliedCompaction.Witness witness = applied -> CompletableFuture.completedFuture(null);
 
-  /** The revision up to which the witness allows freeing. */
+  /**
+   * The revision up to which records may be freed, because the witness has been notified of their
+   * compaction.
+   */
   private long witnessed = -1;
 
   private @Nullable IndexCompaction compaction;
@@ -134,7 +141,8 @@ public final class Compactor {
   }
 
   /**
-   * Starts to compact {@code machine}, first up to the compact revision of the previous run.
+   * Starts to compact {@code machine}, beginning with any compaction that was unfinished when the
+   * member last stopped.
    *
    * @param witness is notified of each compaction that is applied from now on, unless a later
    *     compaction supersedes it first
@@ -305,9 +313,9 @@ public final class Compactor {
   }
 
   /**
-   * Returns whether there have been no writes for several pauses. After recent writes, it instead
-   * raises the number of records that may be freed. One pause without writes is not enough, because
-   * the writers may just be waiting for a CPU.
+   * Returns whether there have been no writes for several pauses. If there were recent writes, this
+   * method raises the number of records that may be freed. One pause without writes is not enough,
+   * because the writers may just be waiting for a CPU.
    */
   private boolean isIdle(ReplicatedState state, long freedMin) {
     long revision = state.revision();

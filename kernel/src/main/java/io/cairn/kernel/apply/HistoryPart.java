@@ -64,7 +64,7 @@ final class HistoryPart {
   }
 
   /**
-   * Loads some of the revisions before {@code until}: at most about {@code bytesMax}. The
+   * Loads some of the revisions before {@code until}: at most about {@code bytesMax} bytes. The
    * conditions of {@link #load} apply.
    */
   void loadSome(StorageView view, Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {

@@ -61,11 +61,12 @@ public final class KeySpace {
    */
   private static final int UNCHARGED_READ_BYTES = 2 << 20;
 
-  /** The memory overhead of a record. */
+  /** The memory overhead of a record, in bytes. */
   private static final int RECORD_BYTES = 40;
 
   /**
-   * The maximum number of keys of a range, and the most key bytes, that are collected at a time.
+   * The limits on the number of keys, and on their total bytes, that a range deletion collects at a
+   * time.
    */
   private static final int DELETED_AT_ONCE = 1000;
 
@@ -174,8 +175,8 @@ public final class KeySpace {
    */
   boolean end() {
     if (flushedAhead) {
-      // Flush the rest too: once any record of a revision has left memory, readers look for the
-      // whole revision in the engine.
+      // Flush the entry's remaining records too: once any record of a revision has left memory,
+      // readers look for the whole revision in the engine.
       flush.flushAhead(recent.unpublished());
       flushedAhead = false;
     }
@@ -262,8 +263,8 @@ public final class KeySpace {
 
   /**
    * Commits the records that the entry has written so far, if there are many. Otherwise a huge
-   * deletion, or puts that keep large values, could exhaust the heap on every member and at every
-   * replay.
+   * deletion, or puts that retain a key's existing large value, could exhaust the heap on every
+   * member and at every replay.
    */
   private void makeRoom() {
     if (flush.isBehind(recent.end())) {
@@ -367,7 +368,7 @@ public final class KeySpace {
     return new RangeResult(header, List.of(), false, 0);
   }
 
-  /** Reads within the memory limit. */
+  /** A source of records that keeps a read within the memory limit. */
   private final class Bounded implements RecordSource {
     private final AnswerRoom within;
 
@@ -414,7 +415,7 @@ public final class KeySpace {
     return new Compares(index, this::fetch);
   }
 
-  /** The record of a revision from the index. */
+  /** Reads the record of a revision that was found in the index. */
   private Bytes record(long main, int sub) {
     @Nullable Bytes[] found = new Bytes[1];
     fetch(new long[] {main}, new int[] {sub}, 1, found);
@@ -426,7 +427,10 @@ public final class KeySpace {
     return record == null ? null : record(record.modRevision(), record.sub());
   }
 
-  /** May wait for the engine, because all later entries may depend on the result. */
+  /**
+   * Fetches records, and blocks on the engine if necessary, because all later entries may depend on
+   * the result.
+   */
   private void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     long published = recent.published().lastRevision();
     boolean cold = false;
@@ -456,7 +460,10 @@ public final class KeySpace {
     }
   }
 
-  /** A record that is not published, but has left the recent log; see {@link #makeRoom}. */
+  /**
+   * Reads a record from the engine that is not published yet but has already left the recent log;
+   * see {@link #makeRoom}.
+   */
   private @Nullable Bytes flushedAhead(long main, int sub) {
     @Nullable Bytes[] found = new Bytes[1];
     records.read(new long[] {main}, new int[] {sub}, 1, found);

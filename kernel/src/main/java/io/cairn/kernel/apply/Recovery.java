@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the state from an engine: numbers, registries, and the key index from the history of
- * keys.
+ * Rebuilds the state from an engine: the stored indexes and revisions, the registries, and the key
+ * index from the history of keys.
  *
  * <p>The history is divided by revisions, and each lane loads a part. The checksum of every record
  * is verified. Records beyond the stored revision belong to an entry that was split and not
@@ -232,7 +232,7 @@ public final class Recovery {
         work.run();
         done.complete(null);
       } catch (RuntimeException failure) {
-        // Reported to the caller that starts the member, not to the lane.
+        // The failure is reported to the caller that starts the member, not to the lane.
         done.completeExceptionally(failure);
       }
     });

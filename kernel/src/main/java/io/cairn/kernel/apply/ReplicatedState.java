@@ -105,7 +105,7 @@ public final class ReplicatedState implements StateMachine {
   private long appliedIndex;
   private long appliedTerm;
 
-  /** Continues from the state of {@code published}, which was recovered. */
+  /** Creates a state machine that continues from the recovered state in {@code published}. */
   public ReplicatedState(
       RecentLog recent,
       KeySpace keys,
@@ -292,20 +292,24 @@ public final class ReplicatedState implements StateMachine {
     return keys.revision();
   }
 
-  /** Starts to trim the index to {@code compactRevision}. Not on the apply lane. */
+  /** Starts to trim the index to {@code compactRevision}. It is not called on the apply lane. */
   synchronized IndexCompaction beginTrim(long compactRevision) {
     IndexCompaction begun = store.index().writer().compaction(compactRevision);
     trimming = begun;
     return begun;
   }
 
-  /** Whether {@code compaction} can continue: it is the latest one, on the current state. */
+  /**
+   * Whether {@code compaction} can continue, which requires that it is the latest compaction and
+   * belongs to the current state.
+   */
   synchronized boolean isTrimming(IndexCompaction compaction) {
     return compaction == trimming;
   }
 
   /**
-   * Trims a piece of the index and passes the deletions to the flusher. Not on the apply lane.
+   * Trims a piece of the index and passes the deletions to the flusher. It is not called on the
+   * apply lane.
    *
    * @return true if there is more to do, or if a snapshot was installed meanwhile; false if the
    *     compaction is finished and has been recorded as such
@@ -412,8 +416,8 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /**
-   * Appends {@code rows} and drops earlier versions of them. Each grant rewrites its whole role, so
-   * a batch of grants would otherwise hold one copy of the role per grant.
+   * Appends {@code rows} and drops earlier versions of them. Each grant of a permission rewrites
+   * its whole role, so a batch of grants would otherwise hold one copy of the role per grant.
    */
   private static void supersede(List<Mutation> mutations, List<Mutation> rows) {
     Set<Bytes> written = new TreeSet<>();

@@ -7,7 +7,10 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
 import java.util.Arrays;
 
-/** Collects the content of one object at a time. It leaves room for the envelope. */
+/**
+ * Collects the content of one object at a time. It reserves space for the object's header and
+ * trailer.
+ */
 @OnLane("owner")
 final class ObjectBuffer {
   private static final int START = ObjectEnvelope.HEADER_BYTES_MAX;

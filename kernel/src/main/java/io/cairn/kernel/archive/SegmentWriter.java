@@ -24,7 +24,7 @@ public final class SegmentWriter {
   private int parts;
   private long bytes;
 
-  /** The object of a failed upload. */
+  /** The object whose upload has failed, kept for the retry. */
   private @Nullable Bytes unsent;
 
   /** Creates a writer for objects of about {@code objectBytes}. */

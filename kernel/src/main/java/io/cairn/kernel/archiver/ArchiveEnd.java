@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * The end of a timeline's deltas. A new leader continues there if the deltas are a part of its own
  * history.
  *
- * <p>They are not if its data is a copy, or if its log has lost entries in a fail-over of the
- * database. Such a cluster reuses revisions, so a comparison of numbers is not enough.
+ * <p>The deltas may belong to a different history if the leader's data is a copy, or if its log has
+ * lost entries in a fail-over of the database. Such a cluster reuses revisions, so comparing
+ * revision numbers is not enough.
  *
  * @param delta the newest delta, or null if there is none
  * @param record the newest record, or null if it could not be found
@@ -78,7 +79,8 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
       return true;
     }
     Bytes key = archived.at().encode();
-    // Only a compaction explains a missing record.
+    // If the record is missing from the engine, the histories match only if a compaction can have
+    // removed it.
     boolean[] matches = {archived.at().main() <= stored.compactRevision()};
     view.get(
         Tables.REVISIONS,
@@ -97,7 +99,9 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
         }
       }
     } catch (DamagedObjectException | IllegalArgumentException _) {
-      return null; // The object may have a former key. That must not keep the archive from growing.
+      // The object may be encrypted with a key that is no longer configured. That must not stop
+      // archiving.
+      return null;
     }
     return last == null ? null : new Item.KeyChange(last.at(), last.record().compact());
   }

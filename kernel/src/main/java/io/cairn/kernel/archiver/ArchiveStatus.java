@@ -51,7 +51,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   private long headMillis;
 
   /**
-   * The first index from which the deltas can be restored because a base exists for it; {@link
+   * The first log index that can be restored from a base and the deltas after it; {@link
    * Long#MAX_VALUE} if no such base is known.
    */
   private long basedIndex = Long.MAX_VALUE;
@@ -73,7 +73,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
 
   @Override
   public synchronized List<Problem> problems() {
-    // Clients without a login may read the health report, so it does not quote the object store's
+    // Unauthenticated clients may read the health report, so it does not quote the object store's
     // error.
     if (!failing.isEmpty()) {
       return List.of(

@@ -148,7 +148,8 @@ public final class Archiver {
 
     private void findHead(Timeline timeline) throws IOException {
       ArchiveEnd end = ArchiveEnd.find(timeline, sources.state().appliedIndex());
-      // After this barrier, the member has applied everything that its cluster can have archived.
+      // After this read barrier, the member has applied every entry that any earlier leader can
+      // have archived.
       worker.when(flushCommitted(), () -> resume(timeline, end), this::begin);
     }
 

@@ -22,12 +22,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the archive restorable, quick to restore, and bounded.
+ * Uploads bases and deletes expired objects, so that the archive stays restorable, quick to
+ * restore, and bounded in size.
  *
  * <p>It decides from a listing of the archive alone, so it also notices objects that have
- * disappeared. It uploads a base if no complete base with the current key leads to the newest
- * delta, if the deltas since the base take much longer to restore than a new base, or if the base
- * is old and the store has changed.
+ * disappeared. It uploads a base if no complete base with the current encryption key leads to the
+ * newest delta, if the deltas since the base take much longer to restore than a new base, or if the
+ * base is old and the store has changed.
  */
 @OnLane("archive-base")
 final class BaseKeeper {
@@ -76,7 +77,7 @@ final class BaseKeeper {
     return delta.bytes() + Scale.bytes(REQUEST_BYTES);
   }
 
-  /** The cost of new deltas at which {@link #wake} should be called. */
+  /** The total restore cost of new deltas, in bytes, after which {@link #wake} should be called. */
   static long costBetweenSurveys() {
     return Scale.bytes(COST_MIN) / 4;
   }

@@ -29,13 +29,16 @@ final class BaseUpload implements AutoCloseable {
   private final SegmentWriter out;
   private final SnapshotSource snapshot;
 
-  /** The first part after the records, until the records have been uploaded. */
+  /**
+   * The first snapshot part that follows the records. It is held here until the records have been
+   * uploaded.
+   */
   private @Nullable Bytes firstLaterPart;
 
   /** The number of objects with records; -1 until all of them are uploaded. */
   private int recordParts = -1;
 
-  /** The snapshot's applied index and revisions, known once all of it has been read. */
+  /** The snapshot's applied index and revisions, known once the whole snapshot has been read. */
   private @Nullable StoredNumbers end;
 
   private boolean finishing;

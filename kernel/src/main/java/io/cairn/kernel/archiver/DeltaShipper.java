@@ -49,7 +49,10 @@ final class DeltaShipper {
 
   private @Nullable Segment head;
 
-  /** The cost of the deltas since the last check of whether a new base is needed. */
+  /**
+   * The restore cost, in bytes, of the deltas uploaded since the last check of whether a new base
+   * is needed.
+   */
   private long cost = BaseKeeper.costBetweenSurveys();
 
   /**
@@ -174,8 +177,8 @@ final class DeltaShipper {
   }
 
   /**
-   * Uploads a jump: a delta with all leases and users of the engine, and with the records up to the
-   * engine's applied index.
+   * Uploads a jump, which is a delta with all leases and users of the engine, and with the records
+   * up to the engine's applied index.
    */
   private @Nullable Segment jump(Segment last) throws IOException {
     long millis = Math.max(sources.wallMillis(), last.millis());

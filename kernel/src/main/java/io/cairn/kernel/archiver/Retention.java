@@ -19,8 +19,9 @@ final class Retention {
   private static final int DELETIONS_MAX = 2000;
 
   /**
-   * A part without a final object is deleted if its upload began at least this long before the
-   * uploads of all remaining bases. The margin covers slow uploads and clock skew between members.
+   * A part whose segment has no final object is deleted if its upload began at least this long
+   * before the upload of the oldest retained base. The margin covers slow uploads and clock skew
+   * between members.
    */
   private static final long ORPHAN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -50,7 +51,8 @@ final class Retention {
    * @param horizonMillis the beginning of the retention period
    */
   boolean deleteSome(List<Segment> bases, long horizonMillis) throws IOException {
-    // A member with a slow clock must not make its base look older than the preceding ones.
+    // Stop at the first base within the retention period. A later base may have an earlier time if
+    // it was written by a member with a slow clock.
     int kept = (int) bases.stream().takeWhile(base -> base.millis() <= horizonMillis).count() - 1;
     while (kept >= 0 && !isComplete(bases.get(kept))) {
       kept--;

@@ -88,7 +88,7 @@ final class Worker {
     }
   }
 
-  /** Reports that the activity has reached its goal. */
+  /** Reports that the activity has succeeded. */
   void succeeded() {
     retryNanos = RETRY_NANOS_MIN;
     status.succeeded(activity);

@@ -2,9 +2,9 @@
 /**
  * The continuous backup of a cluster: the leader uploads what it has applied to an object store.
  *
- * <p>The archiver ships results, not requests. Only applied entries are archived, and all members
- * apply the same entries. So two leaders that upload overlapping ranges do no harm, and nothing is
- * executed at a restore.
+ * <p>The archiver uploads the changes that entries have made, not the requests. Only applied
+ * entries are archived, and all members apply the same entries. So two leaders that upload
+ * overlapping ranges do no harm, and nothing is executed at a restore.
  *
  * <p>The lane {@code archive} uploads deltas, and the lane {@code archive-base} uploads bases and
  * deletes expired objects. Both only read the member's state, so no request waits for the object

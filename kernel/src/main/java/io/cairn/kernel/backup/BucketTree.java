@@ -12,7 +12,8 @@ import java.util.List;
  * fill, children before parents, so that no more than one page per level is held.
  *
  * <p>A branch never has a single child, because bbolt cannot merge such a branch when entries are
- * deleted later. So the last child of a full branch moves to its successor.
+ * deleted later. So the last child of a full branch moves to the next branch, which then starts
+ * with two children.
  */
 @OnLane("owner")
 final class BucketTree {

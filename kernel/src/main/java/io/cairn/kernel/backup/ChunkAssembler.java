@@ -49,7 +49,7 @@ final class ChunkAssembler implements PageOutput {
     }
   }
 
-  /** Makes a chunk of the remaining bytes. */
+  /** Queues the buffered bytes as a chunk, even if they do not fill it. */
   void cut() {
     if (filled > 0) {
       digest.update(filling, 0, filled);

@@ -17,8 +17,8 @@ import java.nio.ByteOrder;
 @OnLane("caller")
 final class DatabasePage {
   /**
-   * The size limit of a key and its value together. It is above the request limit of a member, but
-   * fits into the heap.
+   * The size limit of a key and its value together. It is larger than a member's request size
+   * limit, but small enough for the heap.
    */
   static final int ENTRY_BYTES_MAX = 32 << 20;
 
@@ -109,7 +109,7 @@ final class DatabasePage {
     return count;
   }
 
-  /** The page under a branch's element. */
+  /** The number of the child page that element {@code i} of a branch points to. */
   long child(int i) {
     return held.getLong(element(i) + 8);
   }

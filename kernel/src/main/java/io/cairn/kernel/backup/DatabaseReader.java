@@ -114,7 +114,7 @@ public final class DatabaseReader {
     }
   }
 
-  /** Formats bytes as Go does. */
+  /** Formats bytes as a list of decimal numbers, as Go prints a byte slice. */
   private static String decimal(byte[] bytes) {
     return IntStream.range(0, bytes.length)
         .mapToObj(i -> Integer.toString(bytes[i] & 0xff))

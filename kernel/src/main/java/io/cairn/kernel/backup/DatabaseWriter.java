@@ -49,7 +49,7 @@ final class DatabaseWriter implements AutoCloseable {
     return measured && buckets.size() == sources.size();
   }
 
-  /** Handles entries of about {@code bytes} bytes. */
+  /** Processes further entries with a total size of about {@code bytes} bytes. */
   void step(long bytes) {
     for (long rest = bytes; rest > 0 && !isFinished(); ) {
       BucketTree into = tree;

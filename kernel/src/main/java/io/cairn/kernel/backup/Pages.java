@@ -58,7 +58,7 @@ final class Pages {
   /** A named bucket and the page of its root, 0 for an empty one. */
   record Bucket(Bytes name, long rootPage) {}
 
-  /** An entry of a branch: the first key under a page. */
+  /** An entry of a branch: a child page and the first key in that page's subtree. */
   record Child(Bytes firstKey, long page) {}
 
   /**

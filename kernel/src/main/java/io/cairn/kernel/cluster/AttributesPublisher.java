@@ -43,8 +43,8 @@ public final class AttributesPublisher {
   /**
    * Publishes on {@code lane}.
    *
-   * @param knowsCluster whether this member has a list of members, for the log
-   * @param unreached describes the members without a connection, for the log
+   * @param knowsCluster whether this member has a list of members, for log messages
+   * @param unreached describes the members without a connection, for log messages
    */
   public AttributesPublisher(
       Command.MemberAttributes attributes,

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The description of the cluster that a member returns to every client of its peer URL, mainly to a
- * member that is about to join and does not know the ids yet.
+ * The description of the cluster that a member returns to any client of its peer URL. The main user
+ * is a member that is about to join and does not know the ids yet.
  *
  * <p>A protobuf message with 1 the layout's version, 2 cluster id, 3 member (repeated: 1 id, 2
  * {@link MemberFormat}), 4 former member's id (repeated), 5 the version that the cluster has agreed
@@ -25,7 +25,10 @@ import java.util.List;
  */
 public record ClusterDescription(
     long clusterId, long memberId, Membership membership, JoinMode joinMode) {
-  /** The description of an initial member that has no data directory and waits for the others. */
+  /**
+   * The description that an initial member returns while it has no data directory and waits for the
+   * other initial members.
+   */
   public static final ClusterDescription UNFOUNDED = new ClusterDescription(0, 0, Membership.EMPTY);
 
   private static final int LAYOUT = 1;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class ClusterFacade implements ClusterService {
-  /** The time for a leader to apply its committed entries before a promotion. */
+  /** How long a promotion waits for the leader to apply its committed entries. */
   private static final long APPLY_WAIT_NANOS = 1_000_000_000;
 
   /**

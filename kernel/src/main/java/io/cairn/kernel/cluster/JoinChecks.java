@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the leader admits a process, and removes the member that the process replaces.
+ * Decides whether the leader may admit a joining process and remove the member that the process
+ * replaces.
  *
  * @param membership the members, as of a read index
  * @param self the leader
@@ -48,7 +49,8 @@ record JoinChecks(
     if (unhealthy != null) {
       return unhealthy;
     }
-    // A learner may always be replaced. Otherwise two lost learners would wait for each other.
+    // A learner may always be replaced. Otherwise two learners that have lost their data would each
+    // block the replacement of the other.
     if (old == null || !old.learner()) {
       for (Member other : others) {
         if (other.learner() && modes.get(other.id()) != JoinMode.LEARNER) {
@@ -69,7 +71,10 @@ record JoinChecks(
     return (int) othersThan(request.replaces()).stream().filter(Member::learner).count() + 1;
   }
 
-  /** The refusal in a cluster with a member that permits no automatic changes. */
+  /**
+   * The refusal message for a cluster in which {@code member} permits no automatic membership
+   * changes.
+   */
   static String manual(String member) {
     return ("member %s runs without --auto-rejoin; set that option on all members, or use 'etcdctl"
             + " member remove' and 'member add', and start this member with an empty data directory"

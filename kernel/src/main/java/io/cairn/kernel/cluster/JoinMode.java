@@ -19,7 +19,7 @@ public enum JoinMode {
     this.code = code;
   }
 
-  /** The mode with that code; an unknown one permits nothing. */
+  /** The mode with that code. An unknown code gives a mode that permits no automatic changes. */
   static JoinMode of(long code) {
     return Stream.of(values()).filter(mode -> mode.code == code).findAny().orElse(MANUAL);
   }

@@ -13,8 +13,8 @@ import java.util.Optional;
  * replaced id, 4 peer URL (repeated). Unknown fields are skipped.
  *
  * @param id the new id, which the process has drawn at random
- * @param replaces the member that had these URLs when the process last looked; 0 if there was none.
- *     A request that arrives late therefore cannot remove a later member
+ * @param replaces the member that had these URLs when the process last read the membership; 0 if
+ *     there was none. A request that arrives late therefore cannot remove a later member
  */
 record JoinRequest(long clusterId, long id, long replaces, List<String> peerUrls) {
   private static final int TAG_CLUSTER = 0x08;

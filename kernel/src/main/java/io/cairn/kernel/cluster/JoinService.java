@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 /**
  * The leader's side of an automatic join: it removes the member that the caller replaces, and adds
  * the caller as a learner. Both are ordinary membership changes. The leader keeps no state between
- * requests, so the caller's next request continues after a failure at any step.
+ * requests, so after a failure at any step the caller's next request continues the join.
  */
 @ThreadSafe
 final class JoinService implements PeerNetwork.JoinResponder {
@@ -160,7 +160,10 @@ final class JoinService implements PeerNetwork.JoinResponder {
         });
   }
 
-  /** Proposes the removal once, because the checks are not valid for a later attempt. */
+  /**
+   * Proposes the removal without retrying, because the checks may no longer hold at a later
+   * attempt.
+   */
   private CompletableFuture<Membership> remove(Member old) {
     return context
         .proposer()

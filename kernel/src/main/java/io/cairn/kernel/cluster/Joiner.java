@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  *
  * <p>The new id is random and exists only in this object until the cluster lists it. The caller
  * then creates one directory for it. So no vote or acknowledgement was ever sent under that id. If
- * the process crashes first, the next one draws another id and replaces the unused learner.
+ * the process crashes first, its next run draws another id and replaces the unused learner.
  */
 @OnLane("join")
 public final class Joiner {
@@ -50,7 +50,8 @@ public final class Joiner {
   /**
    * What the process knows about itself.
    *
-   * @param contacts the peer URLs of other members; for an initial member, all of the others
+   * @param contacts the peer URLs of other members; for an initial member, those of all other
+   *     initial members
    * @param clusterId the cluster that its directory belongs to; 0 if that is unknown
    * @param formerId the id that it had; 0 if that is unknown
    * @param founder its ids as an initial member; empty if it must not found a cluster
@@ -87,7 +88,10 @@ public final class Joiner {
 
   private long id;
 
-  /** The peer URLs of the voters in the latest responses. The leader may be among them only. */
+  /**
+   * The peer URLs of the voters in the latest responses. The leader's URL may be in this list but
+   * not among the configured contacts.
+   */
   private List<String> learnedUrls = List.of();
 
   private String lastReason = "";
@@ -218,8 +222,8 @@ public final class Joiner {
   }
 
   /**
-   * Founds the cluster only if all other initial members confirm that it is new. A silent member
-   * may hold the only remaining copy of the data.
+   * Founds the cluster only if all other initial members confirm that it is new. A member that does
+   * not respond may hold the only remaining copy of the data.
    */
   private void found(Ids founder, Survey survey) {
     Map<String, ClusterDescription> running = survey.running();

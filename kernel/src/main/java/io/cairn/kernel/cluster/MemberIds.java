@@ -37,10 +37,10 @@ public final class MemberIds {
   }
 
   /**
-   * The id of a restored cluster with the founding members {@code memberIds} and content with that
-   * digest. Unlike etcd's, the id depends on the content. So a restored member refuses peers with
-   * different content or no content, and also the members of the cluster that the content comes
-   * from.
+   * The id of a restored cluster with the founding members {@code memberIds}, derived also from the
+   * digest of the restored content. Unlike in etcd, the id depends on the content. So a restored
+   * member refuses peers with different content or no content, and also the members of the cluster
+   * that the content comes from.
    */
   public static long ofRestoredCluster(List<Long> memberIds, Bytes contentDigest) {
     ByteBuffer ids = ByteBuffer.allocate(memberIds.size() * Long.BYTES + contentDigest.length());

@@ -136,7 +136,9 @@ public final class MemberLifecycle {
         .toList();
   }
 
-  /** Completes, on a lane, when this member has been removed and must stop. */
+  /**
+   * Returns a future that completes, on a lane, when this member has been removed and must stop.
+   */
   public CompletableFuture<Void> departed() {
     return removalDetector.departed();
   }

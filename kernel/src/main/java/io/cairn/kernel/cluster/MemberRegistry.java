@@ -64,7 +64,7 @@ public final class MemberRegistry {
     this.newestLevel = newestLevel;
   }
 
-  /** The newest level that this member knows. */
+  /** The newest feature level that this member supports. */
   @OnLane("any")
   public int newestLevel() {
     return newestLevel;
@@ -225,7 +225,7 @@ public final class MemberRegistry {
   }
 
   /**
-   * Raises the level of the cluster; a lower level is ignored.
+   * Raises the feature level of the cluster; a lower level is ignored.
    *
    * @throws IllegalStateException if this release does not know the level
    */

@@ -48,7 +48,10 @@ public record Membership(
             .toList();
   }
 
-  /** A cluster at its first level, without published releases. */
+  /**
+   * Creates the membership of a cluster at the first feature level, in which no member has
+   * published its release.
+   */
   public Membership(
       List<Member> members, List<Long> removed, String clusterVersion, String downgradeTarget) {
     this(members, removed, clusterVersion, downgradeTarget, List.of(), FeatureLevel.OLDEST);

@@ -12,6 +12,6 @@ public interface PeerHealth {
   /** How long the connection to another member has been up, or {@link #DISCONNECTED}. */
   long connectedNanos(long member);
 
-  /** Whether a member has 90% of the leader's log; called on the leader only. */
+  /** Whether a learner has replicated 90% of the leader's log; called on the leader only. */
   boolean isInSync(long learner);
 }

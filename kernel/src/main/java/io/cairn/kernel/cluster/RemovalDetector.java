@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Detects that this member has been removed from its cluster. Normally the member applies its own
  * removal. If it was removed while it was down, the other members refuse its connections, so it
- * asks them.
+ * asks them whether it is still a member.
  */
 @ThreadSafe
 public final class RemovalDetector implements MemberRegistry.Listener {
@@ -32,8 +32,8 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   private final Lane lane;
 
   /**
-   * How long a member without a leader waits before it asks the others, and the timeout of each
-   * request.
+   * How long a member without a leader waits before it asks the others whether it has been removed.
+   * This is also the timeout of each such request.
    */
   private final long askAfterNanos;
 
@@ -70,7 +70,9 @@ public final class RemovalDetector implements MemberRegistry.Listener {
     lane.execute(() -> stopped = true);
   }
 
-  /** Completes, on a lane, when this member has been removed and must stop. */
+  /**
+   * Returns a future that completes, on a lane, when this member has been removed and must stop.
+   */
   public CompletableFuture<Void> departed() {
     return departed;
   }

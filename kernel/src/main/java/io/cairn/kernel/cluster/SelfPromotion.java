@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the leader to promote this learner once it is stable and in sync. The learner drives this
- * step, so it needs no record and continues after a restart of either member.
+ * Asks the leader to promote this learner once its connections are stable and it has caught up. The
+ * learner initiates the promotion, so no progress has to be stored, and the attempts continue after
+ * a restart of either member.
  */
 @ThreadSafe
 final class SelfPromotion {

@@ -14,12 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the membership of a cluster with a shared log. A member adds itself and replaces a silent
- * member that has its peer URL. The leader removes voters that have been silent for a long time.
+ * Maintains the membership of a cluster with a shared log. A member adds itself and replaces a
+ * silent member that has its peer URL. The leader removes voters that have been silent for a long
+ * time.
  *
- * <p>A member that replaces a learner is a learner. So the operator adds a learner as with Raft,
- * and it stays one when it loses its data. A silent learner is not removed, because it would return
- * as a voter.
+ * <p>A member that replaces a learner is a learner. So the operator adds a learner in the same way
+ * as with Raft, and that member is still a learner after it has lost its data. A silent learner is
+ * not removed, because it would return as a voter.
  */
 @OnLane("background")
 final class SelfRegistration {
@@ -78,8 +79,8 @@ final class SelfRegistration {
     } else if (present == null && rival != null && rival.learner() && sharesUrl(rival)) {
       change(MemberChange.add(self, List.of(), true, now.learners().size() + 1));
     } else if (present == null) {
-      // The last voter cannot be removed, so this member joins first and takes over the URL
-      // afterwards.
+      // The last voter cannot be removed, so this member first joins without peer URLs. It takes
+      // over the URLs after the member that has them is removed.
       change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
     } else if (rival != null) {
       then(remove(rival), this::takeNextStep, this::register);
@@ -162,7 +163,7 @@ final class SelfRegistration {
 
   /**
    * Runs {@code next} after {@code step}. A step fails only if it lost a race with another member,
-   * or in an outage that the engine reports.
+   * or during an outage, which the consensus engine reports itself.
    */
   private void then(CompletableFuture<?> step, Runnable next, Runnable retry) {
     var _ =

@@ -13,8 +13,8 @@ import io.cairn.spi.store.WireCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of commands about users and roles, with etcd's field numbers. A hash or fingerprint
- * is stored in a separate field, never in the password field.
+ * The protobuf messages of commands about users and roles, with etcd's field numbers. A password
+ * hash or token fingerprint is stored in a separate field, never in the password field.
  */
 final class AuthBodies {
   private static final int ENABLE = 1000;

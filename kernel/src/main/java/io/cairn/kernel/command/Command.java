@@ -18,7 +18,8 @@ import java.util.List;
 
 /**
  * A replicated command, which every member applies. The proposer has already decided everything
- * that is random or depends on the clock, so that applying is a function of entry and state.
+ * that is random or depends on the clock, so that the result depends only on the entry and the
+ * state.
  *
  * @param <R> the type of the result
  */
@@ -61,8 +62,8 @@ public sealed interface Command<R> {
   }
 
   /**
-   * Records the remaining TTL of leases, so that a new leader does not restart them with their full
-   * TTL.
+   * Records the remaining TTL of leases, so that a new leader does not reset the leases to their
+   * full TTL.
    */
   record LeaseCheckpoint(List<Remaining> leases) implements Command<HeaderResult> {
     /** Copies the list. */

@@ -287,8 +287,8 @@ final class CommandBodies {
     return new MemberAttributes(id, name, urls, version, level);
   }
 
-  // The numbers of etcd's enumerations. UNKNOWN gets a number that etcd is unlikely to use.
-  // Requests with unknown values that etcd refuses never get this far.
+  // Enum constants are encoded with etcd's numbers. UNKNOWN gets a number that etcd is unlikely to
+  // use. Where etcd refuses an unknown value, the request is refused before it is encoded.
 
   static final int UNKNOWN = 127;
 

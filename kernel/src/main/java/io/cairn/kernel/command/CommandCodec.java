@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of commands in the log: etcd's envelope message, so that "request is too large"
- * means the same number of bytes.
+ * The encoding of commands in the log: etcd's envelope message, so that a request is refused as too
+ * large at the same size as in etcd.
  *
  * <p>It is canonical: fields ascend, zero fields are omitted, and there are no unknown fields. An
  * envelope holds the command under its own field number and, as field 100, a header with request id

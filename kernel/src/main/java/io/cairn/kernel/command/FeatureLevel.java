@@ -12,14 +12,14 @@ public final class FeatureLevel {
   public static final int OLDEST = 1;
 
   /**
-   * Users and roles. The cluster switches to this level with its first user or role; until then
-   * members of older releases can join.
+   * The level that adds users and roles. The cluster switches to this level with its first user or
+   * role; until then members of older releases can join.
    */
   public static final int ACCESS_CONTROL = 2;
 
   /**
-   * Callers whose credentials grant roles. A cluster switches to this level with the first such
-   * caller.
+   * The level that adds support for callers whose credentials grant roles. A cluster switches to
+   * this level with the first such caller.
    */
   public static final int CREDENTIAL_ROLES = 3;
 

@@ -154,7 +154,7 @@ final class OperationCodec {
     }
   }
 
-  /** The size of the field that names the operation and holds it. */
+  /** The encoded size of the field that holds an operation in a branch of a transaction. */
   private static int branchSize(Operation op) {
     return op instanceof Operation.Missing ? 0 : messageSize(kind(op), size(op));
   }
@@ -212,7 +212,7 @@ final class OperationCodec {
     out.bytes(COMPARE_RANGE_END, compare.range().end());
   }
 
-  /** The field of a numeric operand, 0 for other operands. */
+  /** The field number of a comparison's numeric operand; 0 if the operand is not numeric. */
   private static int operandField(Compare.Target kind) {
     return switch (kind) {
       case VERSION -> 4;

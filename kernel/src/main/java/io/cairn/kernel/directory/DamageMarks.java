@@ -29,13 +29,16 @@ public final class DamageMarks {
         disk, ofCurrent(), cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)) + "\n");
   }
 
-  /** The cause with which the engine in use is marked. */
+  /** The cause recorded in the damage mark of the engine in use; empty if there is no mark. */
   public Optional<String> findCause() throws IOException {
     String path = ofCurrent();
     return disk.exists(path) ? Optional.of(SmallFile.read(disk, path).strip()) : Optional.empty();
   }
 
-  /** Moves marked engines that have been replaced to the files that {@code repairs} keeps. */
+  /**
+   * Moves damaged engines that have been replaced into the directory where {@code repairs} keeps
+   * files for diagnosis.
+   */
   public void keepReplaced(Repairs repairs) throws IOException {
     for (long number : listing.list(EngineListing.DAMAGED)) {
       if (number < listing.readCurrent().number()) {

@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>Engines with a smaller number than the engine in use are obsolete and are removed, as are the
- * remains of an {@link EngineSwap} that was not completed. An obsolete engine that is marked as
- * damaged is left to {@link DamageMarks}.
+ * leftover files of an {@link EngineSwap} that was not completed. An obsolete engine that is marked
+ * as damaged is left to {@link DamageMarks}.
  *
  * <p><b>Threads.</b> {@link #open} at start; then as {@link EngineHome} says. The apply lane and
- * the snapshot lane take turns: a switch follows a completion, and the next transfer follows a
- * switch.
+ * the snapshot lane never run these methods concurrently: the switch to the next engine happens
+ * after that engine is complete, and the next transfer begins after the switch.
  */
 public final class EngineDirectories implements EngineHome {
   private static final long NONE = 0;
@@ -63,7 +63,7 @@ public final class EngineDirectories implements EngineHome {
   private @Nullable MemberIdentity imageOwner;
 
   /**
-   * The directories on {@code disk}, whose member has been created.
+   * Manages the engine directories on {@code disk}. The member directory must exist already.
    *
    * @param recorded the index after which the log begins, which is the index of the last snapshot
    *     that the log has recorded as installed; called at the start if there is a complete engine
@@ -76,7 +76,7 @@ public final class EngineDirectories implements EngineHome {
   }
 
   /**
-   * Finds the engine in use, removes the remains of others, and opens it.
+   * Finds the engine in use, opens it, and removes the leftover files of other engines.
    *
    * @throws IllegalStateException if {@code CURRENT} is damaged
    */

@@ -16,15 +16,18 @@ import java.util.Optional;
 @OnLane("snapshot")
 public interface EngineHome {
   /**
-   * Whether there is a next engine: the remains of an earlier transfer, or the engine of a running
+   * Whether a next engine exists, either left over from an earlier transfer or in use by a running
    * transfer.
    */
   boolean hasNext();
 
-  /** Opens the next engine: the remains of an earlier transfer, or an empty one. */
+  /**
+   * Opens the next engine. It is the engine that an earlier transfer left behind, or else an empty
+   * engine.
+   */
   StorageEngine openNext();
 
-  /** Removes the next engine, which is closed, if there is one. */
+  /** Removes the next engine if there is one. That engine must be closed. */
   void discardNext();
 
   /** The free disk space that is available to engines. */
@@ -38,7 +41,8 @@ public interface EngineHome {
   void completeNext(long appliedIndex);
 
   /**
-   * Puts the next engine, which is complete, in use; durable when this returns.
+   * Switches to the next engine, which must be complete. The switch is durable when this method
+   * returns.
    *
    * @return an action that removes the former engine, to be run after that engine is closed, on any
    *     lane that may block

@@ -107,7 +107,7 @@ final class EngineListing {
     }
   }
 
-  /** Removes a copy for another backend that never came into use. */
+  /** Removes an engine that a migration to another backend created but never put in use. */
   void discardMigrated(long current) throws IOException {
     for (long number : list(MIGRATING)) {
       if (number > current) {

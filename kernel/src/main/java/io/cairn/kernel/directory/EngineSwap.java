@@ -64,8 +64,8 @@ public final class EngineSwap {
   }
 
   /**
-   * Creates the empty directory of the next engine, and removes the remains of earlier attempts.
-   * That includes a partly received snapshot, which the member will receive again.
+   * Creates the empty directory of the next engine, and removes the leftover files of earlier
+   * attempts. That includes a partly received snapshot, which the member will receive again.
    *
    * @throws IllegalStateException if a received snapshot is complete but not in use yet
    */
@@ -82,7 +82,7 @@ public final class EngineSwap {
     return listing.make(next);
   }
 
-  /** Removes the next engine, which is closed, and everything else that is not in use. */
+  /** Removes the next engine, which must be closed, and all other engines that are not in use. */
   public void discard() throws IOException {
     long current = listing.readCurrent().number();
     listing.discardMigrated(current);

@@ -35,7 +35,10 @@ final class KeptFiles {
     return Repairs.DIRECTORY + "/" + repair;
   }
 
-  /** Moves a file or a directory tree, file by file, and then enforces the bounds. */
+  /**
+   * Moves a file or a directory tree to the repair's directory, file by file. Then removes the
+   * files of old repairs if there are too many or disk space is low.
+   */
   void keep(long repair, String path) throws IOException {
     if (!disk.exists(path)) {
       return;
@@ -43,7 +46,8 @@ final class KeptFiles {
     move(path, directory(repair) + "/" + path);
     disk.syncDirectory(parent(path));
     List<Long> kept = list();
-    // The member is about to receive as much data as it has set aside.
+    // The member is about to receive as much data as it has set aside, so that much disk space must
+    // be free.
     long needed = bytes(directory(repair)) + MemberDirectory.FREE_BYTES_MIN;
     while (!kept.isEmpty() && (kept.size() > REPAIRS_MAX || disk.freeBytes() < needed)) {
       String oldest = directory(kept.removeFirst());
@@ -81,7 +85,10 @@ final class KeptFiles {
     disk.remove(from);
   }
 
-  /** Copies a file. One that cannot be read or has no space is not kept, so the repair goes on. */
+  /**
+   * Copies a file. If the file cannot be read or the disk is full, the file is skipped, so that the
+   * repair can continue.
+   */
   private void copy(String from, String to) throws IOException {
     disk.remove(to);
     try (DiskFile source = disk.open(from);

@@ -16,23 +16,31 @@ import java.util.zip.CRC32C;
  *
  * <table>
  *   <caption>Its content</caption>
- *   <tr><td>{@code FORMAT}</td><td>the identity of the member; read before anything else, rewritten at each start</td></tr>
- *   <tr><td>{@code CURRENT}</td><td>the name of the engine's directory in use; during an {@link EngineSwap} also its backend, which then overrides the one in FORMAT</td></tr>
+ *   <tr><td>{@code FORMAT}</td><td>the identity of the member; read before anything else, rewritten
+ *   at each start</td></tr>
+ *   <tr><td>{@code CURRENT}</td><td>the name of the engine's directory in use; during an
+ *   {@link EngineSwap} also its backend, which then overrides the one in FORMAT</td></tr>
  *   <tr><td>{@code engine-<n>}</td><td>a storage engine's files</td></tr>
- *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see {@link EngineDirectories}</td></tr>
- *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see {@link EngineSwap}</td></tr>
- *   <tr><td>{@code engine-<n>.damaged}</td><td>marks an engine that must be rebuilt; see {@link DamageMarks}</td></tr>
- *   <tr><td>{@code INDEX}</td><td>an image of the key index, which is only a cache; see {@link ImageLocation}</td></tr>
+ *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see
+ *   {@link EngineDirectories}</td></tr>
+ *   <tr><td>{@code engine-<n>.migrating}</td><td>marks the directory of a new backend; see
+ *   {@link EngineSwap}</td></tr>
+ *   <tr><td>{@code engine-<n>.damaged}</td><td>marks an engine that must be rebuilt; see
+ *   {@link DamageMarks}</td></tr>
+ *   <tr><td>{@code INDEX}</td><td>an image of the key index, which is only a cache; see
+ *   {@link ImageLocation}</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
- *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see {@link NewDirectory}</td></tr>
+ *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see
+ *   {@link NewDirectory}</td></tr>
  * </table>
  *
- * <p>Both small files are replaced by writing a new one, syncing it, renaming it and syncing the
- * directory, so a crash leaves the old or the new one. {@code FORMAT} carries a checksum.
+ * <p>{@code FORMAT} and {@code CURRENT} are replaced by writing a new one, syncing it, renaming it
+ * and syncing the directory, so a crash leaves the old or the new one. {@code FORMAT} carries a
+ * checksum.
  *
  * <p><b>Failure.</b> {@link IllegalStateException} for a directory that this member must not use,
  * with the reason and what to do; {@link IOException} if it cannot be read or written.
- * <b>Threads.</b> One, at start.
+ * <b>Threads.</b> One thread uses this class, at startup.
  */
 public final class MemberDirectory {
   /** The subdirectory of the data directory. It exists once the member has been started. */
@@ -51,7 +59,9 @@ public final class MemberDirectory {
    */
   static final long FREE_BYTES_MIN = 128 << 20;
 
-  /** The identity of the member is missing or unreadable, although the member has other files. */
+  /**
+   * Thrown if the member's identity is missing or unreadable, although the member has other files.
+   */
   public static final class IdentityLost extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -153,8 +163,8 @@ public final class MemberDirectory {
   }
 
   /**
-   * Records that the directory holds no state that matters, before its parts are removed. Otherwise
-   * a start after an interrupted removal would report those parts as lost.
+   * Marks the member as never started, before the parts of its directory are removed. Otherwise a
+   * start after an interrupted removal would report those parts as lost.
    */
   public void markUnstarted(MemberIdentity identity) throws IOException {
     SmallFile.replace(disk, FORMAT, text(identity.withBoot(0)));
@@ -176,8 +186,8 @@ public final class MemberDirectory {
   }
 
   /**
-   * Moves the files of a member that its cluster has removed to the pending repair. The identity is
-   * moved first, so that the remainder after a crash is reported as {@link IdentityLost}.
+   * Moves the files of a removed member into the directory of the pending repair. The identity is
+   * moved first, so that after a crash the remaining files are reported as {@link IdentityLost}.
    *
    * @param linkedLog selects the log's files if {@link #WAL} is a link to an operator's directory.
    *     The link and the other files stay

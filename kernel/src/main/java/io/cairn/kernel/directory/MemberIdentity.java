@@ -8,7 +8,7 @@ package io.cairn.kernel.directory;
  * @param clusterId the cluster
  * @param memberId the member
  * @param incarnation a random number drawn when the directory was created. It distinguishes a
- *     member that lost its directory from the one that voted before
+ *     member that lost its directory from its earlier incarnation, which may have voted
  * @param boot how often the member has been started from this directory; 0 until its first start
  *     has created the log
  */

@@ -33,7 +33,7 @@ public record Repair(long number, long begunMillis, Kind kind, State state, Stri
   public enum State {
     /** The repair is in progress. */
     BEGUN,
-    /** The member has its cluster's data again. */
+    /** The repair has succeeded: the member has its cluster's data again. */
     FINISHED,
     /** The repair was given up, or another repair took its place. */
     ABANDONED;

@@ -38,7 +38,7 @@ public final class Repairs implements MetricSource {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final long DAY_MILLIS = 24 * HOUR_MILLIS;
 
-  /** The member has reached its limit of repairs, and must stop. */
+  /** Thrown when the member has reached its limit of repairs and must stop. */
   public static final class TooMany extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -137,8 +137,8 @@ public final class Repairs implements MetricSource {
   /**
    * Moves a file or a directory tree to the directory of the latest repair, and does nothing if the
    * path does not exist. A crash may leave a part of a tree behind; the call can then be repeated.
-   * The files of the last two repairs are kept, as long as the disk has space for their
-   * replacement.
+   * The files of the last two repairs are kept, as long as the disk also has space for the data
+   * that replaces them.
    */
   public synchronized void keepAside(String path) throws IOException {
     kept.keep(history.isEmpty() ? 0 : history.getLast().number(), path);
@@ -154,7 +154,10 @@ public final class Repairs implements MetricSource {
     end(Repair.State.ABANDONED, "this member has abandoned a repair");
   }
 
-  /** Passes each change of a repair to {@code next}, starting with those since {@link #load}. */
+  /**
+   * Reports each state change of a repair to the listener {@code next}, beginning with the changes
+   * that happened since {@link #load}.
+   */
   public synchronized void listen(Consumer<Repair> next) {
     listener = next;
     untold.forEach(next);
@@ -182,7 +185,10 @@ public final class Repairs implements MetricSource {
         .add(all.isEmpty() ? 0 : all.getLast().number());
   }
 
-  /** The repairs that began within {@code millis} of now. The clock may have been set back. */
+  /**
+   * The repairs that began at most {@code millis} before or after now. A time after now is possible
+   * if the clock was set back.
+   */
   private Stream<Repair> within(long millis) {
     long now = time.wallMillis();
     return history.stream().filter(repair -> Math.abs(now - repair.begunMillis()) < millis);

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 public final class SmallFile {
   private static final int BYTES_MAX = 4096;
 
-  /** The file is larger than any that a member writes. */
+  /** Thrown if a file is larger than any file that a member writes. */
   public static final class TooLarge extends IOException {
     private static final long serialVersionUID = 1L;
 

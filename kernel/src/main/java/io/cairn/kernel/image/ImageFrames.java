@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 final class ImageFrames {
-  /** The most content of a frame. It is copied from one view of the index. */
+  /**
+   * The maximum content size of a frame, in bytes. A frame's content is copied from one view of the
+   * index.
+   */
   static final int CONTENT_BYTES_MAX = 512 << 10;
 
   private static final int PREFIX_BYTES = 2 * Integer.BYTES;

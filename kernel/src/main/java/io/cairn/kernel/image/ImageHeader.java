@@ -22,7 +22,8 @@ import java.util.zip.CRC32C;
  * @param owner the engine that the image describes
  * @param from the store's revision when the first leaf was copied
  * @param to the store's revision when the last leaf was copied
- * @param compacted the compact revision during that time; its records had been freed before
+ * @param compacted the compact revision while the leaves were copied; that compaction had already
+ *     finished
  * @param anchor see {@link #anchorOf}, for the revision {@code to}
  * @param scanCost see {@link ImageKeeper}; the value at the revision {@code from}
  * @param checksum the checksum of the last frame
@@ -79,8 +80,9 @@ record ImageHeader(
   }
 
   /**
-   * Whether a compaction may have removed records that the image needs to catch up. A deletion
-   * after {@code from} may have left no record then, and the image would bring its key back.
+   * Whether a compaction may have removed records that the image needs to catch up. In that case
+   * the tombstone of a deletion after {@code from} may be gone, and loading the image would restore
+   * the deleted key.
    */
   boolean isOvertakenBy(long compactRevision) {
     return compactRevision > from;

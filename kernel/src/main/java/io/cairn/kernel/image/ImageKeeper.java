@@ -23,31 +23,43 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the image of the key index recent, within bounds on disk space and write rate.
+ * Keeps the image of the key index up to date, within bounds on disk space and write rate.
  *
- * <p>The decisions rest on the <em>scan cost</em> of the store, an estimate of the time that a
+ * <p>The decisions are based on the <em>scan cost</em> of the store, an estimate of the time that a
  * start without an image takes. Its unit is the time to read one byte of the engine, about a
  * nanosecond. A store with a low cost has no image. Otherwise an image is due if there is none, if
  * the cost has grown by a fraction since the last one, or after a compaction, because the next
- * compaction may overtake the image.
+ * compaction may remove records that the old image needs to catch up.
  *
  * <p><b>Threads.</b> The work runs on a dedicated lane, in steps. The lock of this object lets
  * {@link #stop} take over between two steps.
  */
 @ThreadSafe
 public final class ImageKeeper {
-  /** The scan cost of a byte of the index. A short key takes 16 bytes and half a microsecond. */
+  /**
+   * The scan cost per byte of the index. A short key takes 16 bytes in the index and half a
+   * microsecond to load.
+   */
   private static final long COST_PER_INDEX_BYTE = 32;
 
-  /** The least scan cost of a store with an image. An image is removed at half this cost. */
+  /**
+   * The minimum scan cost, in MiB, at which a store gets an image. The image is removed when the
+   * cost falls to half of this.
+   */
   private static final int COST_MIN_MIB = 256;
 
-  /** An image is renewed when the cost has grown by this fraction, and by the minimum below. */
+  /**
+   * An image is renewed when the scan cost has grown by 1/GROWTH_DIVISOR, and by at least
+   * GROWTH_MIN_MIB.
+   */
   private static final long GROWTH_DIVISOR = 64;
 
   private static final int GROWTH_MIN_MIB = 32;
 
-  /** The disk space that an image never takes. The log and the engine need it more. */
+  /**
+   * The free disk space that writing an image must leave, because the log and the engine have
+   * priority.
+   */
   private static final long FREE_BYTES_MIN = 256L << 20;
 
   private static final long CHECK_NANOS = 2_000_000_000L;
@@ -55,12 +67,18 @@ public final class ImageKeeper {
   /** The least pause between two images. */
   private static final long PAUSE_NANOS_MIN = 10_000_000_000L;
 
-  /** The pause for each byte of an image, which limits the average rate to 8 MB per second. */
+  /**
+   * The length of the pause after an image, per byte of the image. It limits the average write rate
+   * to 8 MB per second.
+   */
   private static final long PAUSE_NANOS_PER_BYTE = 125;
 
   private static final long FAILURE_PAUSE_NANOS = 300_000_000_000L;
 
-  /** Each step is synced, so that a sync of the log never waits for more than this many frames. */
+  /**
+   * The number of frames written per step. Each step is synced, so that a sync of the log never
+   * waits for more than this many frames.
+   */
   private static final int FRAMES_PER_STEP = 2;
 
   private record Subject(StateStore store, ImageLocation location) {}
@@ -125,7 +143,8 @@ public final class ImageKeeper {
 
   /**
    * Stops the periodic work, and writes an image if one is due. The engine must hold everything
-   * that was applied. This image is not synced, because its checksums reveal a loss.
+   * that was applied. This image is not synced, because its checksums reveal any data that a crash
+   * loses.
    */
   public synchronized void stop() {
     isStopped = true;
@@ -198,7 +217,8 @@ public final class ImageKeeper {
   }
 
   /**
-   * Converts a cost to bytes. It is scaled twice, because a simulated index has only a few pages.
+   * Converts a scan cost from MiB to bytes. The simulator's scale factor is applied twice, because
+   * a simulated index has only a few pages.
    */
   private static long scaled(int mebibytes) {
     return Scale.bytes((long) Scale.count(mebibytes) << 20);
@@ -208,7 +228,10 @@ public final class ImageKeeper {
     return disk.freeBytes() - bytes >= Scale.bytes(FREE_BYTES_MIN);
   }
 
-  /** Writes and syncs some frames, and then leaves the disk to others for the same time. */
+  /**
+   * Writes and syncs some frames, and then pauses for as long as that took, so that other writers
+   * can use the disk.
+   */
   private void step(ImageWriter current) throws IOException {
     long begunNanos = time.nanos();
     switch (writeFrames(current, FRAMES_PER_STEP)) {
@@ -280,7 +303,10 @@ public final class ImageKeeper {
     }
   }
 
-  /** Runs {@code work}. A failure of the engine is reported by the parts that depend on it. */
+  /**
+   * Runs {@code work}. A failure of the engine is reported by the components that depend on the
+   * engine.
+   */
   private void attempt(Work work) {
     try {
       work.run();

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Builds the key index from an image and the records of the engine that are newer than the image.
  *
  * <p>The result has every record of the engine up to its revision. It may also have records that an
- * unfinished compaction has deleted from the engine. No read reaches those, and the compaction that
- * is resumed after the start drops them.
+ * unfinished compaction has deleted from the engine. No read can see those records, and the
+ * compaction drops them when it resumes after startup.
  */
 @OnLane("start")
 public final class ImageLoader {
@@ -79,8 +79,8 @@ public final class ImageLoader {
    * Loads the index of {@code engine}, if there is an image that matches it. Any other image is
    * removed. Failures are only logged, because a scan of the engine follows and reports damage.
    *
-   * @param limitBytes the limit of the index. A scan packs pages more tightly than writes do, so it
-   *     is preferred to an image that exceeds the limit
+   * @param limitBytes the memory limit of the index. A scan packs pages more tightly than writes
+   *     do, so a scan is preferred to an image that exceeds the limit
    */
   public static @Nullable Loaded load(
       ImageLocation location, StorageEngine engine, long limitBytes, EventLog log) {
@@ -136,7 +136,8 @@ public final class ImageLoader {
   private void run(ImageHeader header, ImageFrames frames) throws IOException {
     StoredNumbers stored = StoredNumbers.of(view);
     require(stored.revision() >= header.to(), "the storage engine lacks its newest revisions");
-    // Otherwise the engine has records that the index does not know, and would never free them.
+    // If the engine's compaction is behind the image's, the engine has records that the index does
+    // not list, and those records would never be freed.
     require(stored.compacted() >= header.compacted(), "the storage engine lacks its compaction");
     require(
         !header.isOvertakenBy(stored.compactRevision()), "it is older than the last compaction");
@@ -181,7 +182,10 @@ public final class ImageLoader {
     }
   }
 
-  /** Repeats a change, and returns whether it had the same result as when it was applied. */
+  /**
+   * Replays a change on the index, and returns whether the result is the same as when the change
+   * was first applied.
+   */
   private static boolean add(IndexWriter writer, RevisionKey at, KeyValue kv) {
     if (at.tombstone()) {
       return writer.tombstone(kv.key(), at.main(), at.sub()) != null;

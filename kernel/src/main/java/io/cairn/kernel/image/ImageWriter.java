@@ -111,7 +111,10 @@ final class ImageWriter {
     }
   }
 
-  /** Replaces the previous image. A power failure may undo that, which costs only time. */
+  /**
+   * Replaces the previous image. A power failure may undo the rename, which only makes the next
+   * startup slower.
+   */
   void rename() throws IOException {
     file.close();
     location.disk().rename(ImageLocation.TEMPORARY, ImageLocation.PATH);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An image of the key index on disk, with which a start reads only the newest records of the
- * engine.
+ * An image of the key index on disk. With an image, startup has to read only the newest records of
+ * the engine.
  *
  * <p>The image is a cache. The engine contains no reference to it, so any release may run on the
  * engine without knowing the image. Whether an image can be used is decided at the start, from its

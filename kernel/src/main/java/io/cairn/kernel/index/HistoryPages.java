@@ -6,8 +6,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The older records of keys: for each key a chain, newest record first, that starts at the key's
- * row.
+ * The older records of keys: each key has a chain that starts at its row, newest record first.
  *
  * <p>Records of all keys are appended to the page that is being filled, and never changed: a
  * compaction that shortens a chain writes the remaining records again. A page counts its slots of
@@ -69,7 +68,7 @@ final class HistoryPages {
   private int filling;
   private int filled;
 
-  /** Frees pages by passing them to {@code discard}. */
+  /** Creates the history pages. Pages that are no longer used are passed to {@code discard}. */
   HistoryPages(PageSlab slab, IntConsumer discard) {
     this.slab = slab;
     this.discard = discard;
@@ -148,8 +147,8 @@ final class HistoryPages {
   }
 
   /**
-   * Starts a new page with the next record; the current one is freed if none of its records is in
-   * use.
+   * Closes the current page, so that the next record starts a new page. The current page is freed
+   * if none of its records is in use.
    */
   void seal() {
     int sealed = filling;
@@ -216,7 +215,8 @@ final class HistoryPages {
   }
 
   /**
-   * Whether a chain has more than {@code records} records. The threshold is capped at four million.
+   * Whether a chain has more than {@code records} records. A value of {@code records} above four
+   * million is treated as four million.
    */
   static boolean isLongerThan(PageSlab slab, int chain, int records) {
     int length = 0;

@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  * compact revision still sees the deletion. Everything else is dropped, and so is a key without
  * remaining records.
  *
- * <p>A chain that loses a record is written again. A long one is written in pieces ({@link
- * LongChain}), because writes have to wait while a step runs. A chain that loses none is only
- * checked.
+ * <p>A chain from which a record is dropped is rewritten. A long chain is rewritten in pieces
+ * ({@link LongChain}), because writes have to wait while a step runs. Other chains are only read.
  *
  * <p>The writer may write between two steps; the compaction continues after the last key it has
  * processed. The changes of a step are published with the batch it runs in, and earlier states stay
@@ -26,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class IndexCompaction {
 
   /**
-   * A chain with more records than this counts as long. A page has at most about two hundred keys.
+   * A chain with more records than this counts as long. For comparison, a page has at most about
+   * two hundred keys.
    */
   static final int LONG = 256;
 
@@ -42,7 +42,10 @@ public final class IndexCompaction {
    */
   private @Nullable Bytes position = Bytes.EMPTY;
 
-  /** A long chain on the page at {@link #position}, to be finished before the page. */
+  /**
+   * A long chain on the page at {@link #position}. It must be compacted before the rest of that
+   * page.
+   */
   private @Nullable LongChain longChain;
 
   /** The records of the current chain, newest first. */
@@ -74,8 +77,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Processes about {@code records} records, and reports those that it drops. It may exceed the
-   * number by the keys of one page, not counting their long chains.
+   * Processes about {@code records} records, and reports those that it drops. A step may process
+   * more records, because it always finishes the current page, except for that page's long chains.
    *
    * @return whether anything is left to do
    */

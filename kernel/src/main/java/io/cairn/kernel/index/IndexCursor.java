@@ -188,7 +188,7 @@ public final class IndexCursor {
     return Bytes.of(key, keyFrom, key.length - keyFrom);
   }
 
-  /** The revision of the put that created this incarnation of the key. */
+  /** The revision of the put that created the key, or recreated it after its last deletion. */
   public long createRevision() {
     return create;
   }
@@ -208,7 +208,7 @@ public final class IndexCursor {
     return Page.lease(memory, base, Page.row(memory, base, index));
   }
 
-  /** The number of puts in this incarnation. */
+  /** The number of puts since the key was created or last recreated. */
   public long version() {
     return version;
   }

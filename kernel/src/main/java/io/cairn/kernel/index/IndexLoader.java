@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bulk-loads an empty index from records in revision order, and packs its pages.
  *
- * <p>The revisions are divided among partitions, each of which one thread fills; records of a
- * partition come in revision order, and every revision of a partition is older than those of the
- * next one. A partition sorts up to 65 536 records at a time by key and packs them into leaves, a
- * <em>run</em>; {@link #finish} merges the runs of all partitions and frees their pages meanwhile.
- * So the heap does not grow with the number of records.
+ * <p>The revisions are divided among partitions, and one thread fills each partition. The records
+ * of a partition come in revision order, and every revision of a partition is older than those of
+ * the next one. A partition sorts up to 65 536 records at a time by key and packs them into leaves,
+ * a <em>run</em>; {@link #finish} merges the runs of all partitions and frees their pages
+ * meanwhile. So the heap does not grow with the number of records.
  *
  * <p>Each run has its own copy of a key, so the runs of a long history can be many times as large
- * as the final index. When they exceed the limit of the index, the loader {@link #isCrowded}. The
+ * as the final index. When they exceed the limit of the index, {@link #isCrowded} returns true. The
  * caller then fills the remaining partitions one after the other, and calls {@link
- * Partition#consolidate} whenever it is crowded again.
+ * Partition#consolidate} whenever {@code isCrowded} returns true again.
  *
  * <p><b>Threads.</b> Each partition belongs to one thread at a time; {@link #finish} comes after
  * the last {@link Partition#close} (with a happens-before edge) and belongs to the apply lane.
@@ -46,7 +46,7 @@ public final class IndexLoader {
    */
   private final Queue<LoadRun> spareRuns = new ConcurrentLinkedQueue<>();
 
-  // Written while one thread loads, and read by the threads that were started afterwards.
+  // Written while only one thread is loading, and read by the threads that are started afterwards.
   private long crowdedBytes;
 
   // Set by any partition that has packed a run, and polled by all.
@@ -70,7 +70,7 @@ public final class IndexLoader {
     }
   }
 
-  /** One of the partitions, in order of revisions. */
+  /** Returns partition {@code i}. Partitions are numbered in revision order. */
   public Partition partition(int i) {
     return partitions.get(i);
   }
@@ -184,7 +184,7 @@ public final class IndexLoader {
       return packer.finish();
     }
 
-    /** Writes the chain {@code newer} again on top of the chain {@code older}. */
+    /** Copies the records of the chain {@code newer} on top of the chain {@code older}. */
     private int stack(int older, int newer) {
       int[] ids = new int[8];
       int count = 0;
@@ -212,7 +212,7 @@ public final class IndexLoader {
     }
   }
 
-  /** Compares keys where they are stored: one copy of a large key per run could fill the heap. */
+  /** Compares keys in place, because copying one large key per run could fill the heap. */
   private static int compareKeys(PageSlab slab, PageRows a, int i, PageRows b, int j) {
     int byHead =
         Arrays.compareUnsigned(
@@ -398,7 +398,8 @@ public final class IndexLoader {
         earlier.runs.clear();
       }
       runs.add(merged(all));
-      // A margin keeps the number of merges small, even if the index exceeds its limit.
+      // Set the next threshold at least 25% above the current size. This keeps the number of merges
+      // small, even if the index exceeds its limit.
       long used = index.usedBytes();
       crowdedBytes = Math.max(index.limitBytes(), used + used / 4);
       isCrowded = false;

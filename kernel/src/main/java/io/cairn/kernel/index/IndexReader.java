@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every method takes the revision to read at; {@link #LATEST} reads the newest state without
  * knowing its number. Reading below the compact revision gives wrong results, so the caller checks
- * that first; reading at or above the compact revision is exact whatever a compaction has trimmed.
+ * that first; reading at or above the compact revision gives correct results, however far a
+ * compaction has progressed.
  */
 public sealed interface IndexReader permits IndexView, IndexWriter {
 

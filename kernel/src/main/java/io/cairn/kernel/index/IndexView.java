@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A published state of the index, pinned: its pages are not reused before it is closed.
  *
  * <p><b>Threads.</b> Any number of threads may read at once; one of them closes the view, after the
- * others are done. Keep views short: a view that stays open keeps every page that the writer has
+ * others are done. Close views promptly: an open view retains every page that the writer has
  * replaced since.
  */
 @ThreadSafe
@@ -77,7 +77,7 @@ public final class IndexView implements IndexReader, AutoCloseable {
 
   /**
    * The revisions from {@code from} to {@code to} that changed a key of {@code range}, deletions
-   * included, ascending. Exact from the compact revision on.
+   * included, ascending. The result is complete for revisions at or above the compact revision.
    *
    * @param stepsMax how many keys and changes may be visited
    * @return null if there are more

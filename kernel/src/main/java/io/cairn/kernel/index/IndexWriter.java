@@ -141,8 +141,8 @@ public final class IndexWriter implements IndexReader {
   }
 
   /**
-   * Takes the first keys of a lease that is being revoked, up to {@code keysMax} keys or {@code
-   * bytesMax} bytes. The caller deletes each of them within the same batch.
+   * Detaches and returns the first keys of a lease that is being revoked, up to {@code keysMax}
+   * keys or {@code bytesMax} bytes. The caller deletes each of them within the same batch.
    *
    * @return the keys, in byte order; none if the lease has no more
    */
@@ -169,7 +169,8 @@ public final class IndexWriter implements IndexReader {
 
   /**
    * Starts to drop the records that reads at {@code compactRevision} and later do not need; {@link
-   * IndexCompaction#step} does the work. One compaction at a time, and each has to be finished.
+   * IndexCompaction#step} does the work. Only one compaction may run at a time, and each must run
+   * to its end.
    */
   public IndexCompaction compaction(long compactRevision) {
     return compaction(compactRevision, Scale.count(IndexCompaction.LONG));

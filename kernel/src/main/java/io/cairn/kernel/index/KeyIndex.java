@@ -44,8 +44,8 @@ public final class KeyIndex implements AutoCloseable {
   /**
    * An empty index, published as the state of revision 0.
    *
-   * @param limitBytes the size beyond which a bulk load saves memory instead of time. The index
-   *     itself accepts any size.
+   * @param limitBytes the size beyond which a bulk load minimizes memory use at the expense of
+   *     speed. The index itself accepts any size.
    */
   public KeyIndex(long limitBytes) {
     this.limitBytes = limitBytes;
@@ -116,8 +116,8 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /**
-   * Refuses new pins from now on. Called on the apply lane, which has stopped writing to this
-   * index, after a state of another index has been published.
+   * Refuses new pins from now on. The apply lane calls it after it has stopped writing to this
+   * index and has published a state of another index.
    */
   public void retire() {
     reclamation.retireAll();
@@ -149,7 +149,7 @@ public final class KeyIndex implements AutoCloseable {
     return slab.bytesReserved();
   }
 
-  /** The memory in use, pages that wait for readers included. */
+  /** The memory in use, including replaced pages that open views still retain. */
   public long usedBytes() {
     return (long) slab.pagesUsed() * Page.SIZE;
   }

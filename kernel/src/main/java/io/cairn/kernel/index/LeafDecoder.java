@@ -162,7 +162,7 @@ public final class LeafDecoder {
     }
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // The offset is taken into account.
+  @SuppressWarnings("ByteBufferBackingArray") // The code adds the buffer's array offset.
   private void take(PageMemory memory, long at, int length) {
     memory.write(at, in.array(), in.arrayOffset() + in.position(), length);
     in.position(in.position() + length);

@@ -107,7 +107,7 @@ public final class LeafEncoder {
     chain = older;
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // The offset is taken into account.
+  @SuppressWarnings("ByteBufferBackingArray") // The code adds the buffer's array offset.
   private static void append(PageMemory memory, long at, int length, ByteBuffer out) {
     memory.read(at, out.array(), out.arrayOffset() + out.position(), length);
     out.position(out.position() + length);

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys attached to each lease: a second tree in the same page memory as the first. Its keys
+ * The keys attached to each lease: a second tree in the same page memory as the main tree. Its keys
  * begin with the id of the lease (8 bytes), so that the keys of one lease are adjacent, in byte
  * order.
  *
- * <p>A key is in this tree if and only if its row in the first tree names a lease. That row tells a
- * put or a deletion which attachment to replace.
+ * <p>A key is in this tree if and only if its row in the main tree names a lease. A put or a
+ * deletion reads that row to find the entry to remove from this tree.
  */
 final class LeasedKeys {
   private final PageSlab slab;
@@ -70,8 +70,8 @@ final class LeasedKeys {
   }
 
   private void detach(Bytes entry) {
-    // Look the entry up first: take() has already detached the keys of a revoked lease, and
-    // descending would copy pages.
+    // Check first that the entry exists, because descending for a change copies pages. The entry is
+    // missing if its lease is being revoked, because take() has already removed it.
     if (Tree.get(slab, editor.root(), entry, IndexReader.LATEST) != null) {
       int i = find(descend(entry), entry);
       editor.remove(i, i + 1);
@@ -97,7 +97,8 @@ final class LeasedKeys {
       Bytes entry = entry(lease, keys.get(taken));
       int leaf = descend(entry);
       int i = find(leaf, entry);
-      // The keys are adjacent in the tree, so the rows after the first are the next keys.
+      // The keys are adjacent in the tree, so the following rows of the leaf hold the lease's next
+      // keys.
       int rowsAfter = Page.count(slab.memory(leaf), PageSlab.base(leaf)) - i;
       int rows = Math.min(rowsAfter, keys.size() - taken);
       editor.remove(i, i + rows);

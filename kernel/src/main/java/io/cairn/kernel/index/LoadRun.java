@@ -17,7 +17,10 @@ import java.util.Arrays;
  */
 final class LoadRun {
 
-  /** About 5 MB of arrays. Heap pages that are touched during startup stay resident. */
+  /**
+   * The maximum number of records in a run, which takes about 5 MB of arrays. It is small because
+   * heap pages that are touched during startup stay resident.
+   */
   static final int RECORDS_MAX = 1 << 16;
 
   private static final int KEY_BYTES_MAX = 8 << 20;
@@ -25,8 +28,9 @@ final class LoadRun {
   private static final int DIGIT = Long.BYTES;
 
   /**
-   * From this depth of recursion on, records are compared as a whole. Keys that are prefixes of
-   * each other take a level for every eight bytes, and threads have small stacks.
+   * From this depth of recursion on, records are sorted by comparing whole keys. Keys that are
+   * prefixes of each other need one level of recursion for every eight bytes, and threads have
+   * small stacks.
    */
   private static final int LEVELS_MAX = 64;
 
@@ -134,7 +138,8 @@ final class LoadRun {
       sortByComparing(from, to, known);
       return;
     }
-    // Without this skip, many long keys with a long common prefix would recurse very deeply.
+    // Skip the common prefix. Otherwise many long keys with a long common prefix would cause very
+    // deep recursion.
     int depth = commonPrefix(from, to, known);
     for (int i = from; i < to; i++) {
       digits[i] = digit(order[i], depth);
@@ -159,8 +164,8 @@ final class LoadRun {
   }
 
   /**
-   * Sorts records whose digits, padded with zeros, are equal. Keys that end within the digit come
-   * first.
+   * Sorts records whose current digits (the next eight key bytes, padded with zeros) are equal.
+   * Keys that end within these eight bytes come first.
    */
   private void sortEqualDigits(int from, int to, int depth, int level) {
     boolean goesOn = false;

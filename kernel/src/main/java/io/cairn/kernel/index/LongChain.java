@@ -9,21 +9,22 @@ import java.util.Arrays;
  *
  * <p>The records that stay are copied into a new chain. Between two steps the writer may put
  * further records on top of the old chain. So the copying proceeds in rounds: each round copies the
- * records that were added during the previous round. When none were added, the key gets the new
- * chain. Only after that are the old records released, and the dropped ones reported, oldest first.
+ * records that were added during the previous round. When no record was added during a round, the
+ * new chain replaces the old one. Only after that are the old records released, and the dropped
+ * ones reported, oldest first.
  */
 @OnLane("apply")
 final class LongChain {
   private enum Phase {
     /** Lists the records of a round. */
     LIST,
-    /** Copies them, the oldest first. */
+    /** Copies the listed records, oldest first. */
     COPY,
     /** Releases the originals of the copied records. */
     RELEASE,
     /** Lists the dropped records. */
     FOLLOW,
-    /** Reports and releases them. */
+    /** Reports and releases the dropped records. */
     DROP,
     DONE
   }
@@ -85,8 +86,8 @@ final class LongChain {
     this.next = chain;
     this.phase = Phase.LIST;
     if (superseded) {
-      // Copy the few surviving records immediately. They depend on the key's newest record, which
-      // the writer may push onto the chain at any time.
+      // Copy the few surviving records immediately. Which records survive depends on the key's
+      // newest record, and the writer may push that record onto the chain at any time.
       sortOlder(true);
       at = kept.size();
       while (phase != Phase.RELEASE) {
@@ -141,8 +142,8 @@ final class LongChain {
   }
 
   /**
-   * Separates the records from {@link #next} on into kept and dropped ones. They are at or below
-   * the compact revision.
+   * Separates the records from {@link #next} on into kept and dropped ones. All these records are
+   * at or below the compact revision.
    */
   private void sortOlder(boolean superseded) {
     boolean found = superseded;

@@ -148,7 +148,8 @@ final class Page {
   }
 
   /**
-   * The batch in which the page was written; the page may be changed until that batch is published.
+   * The number of the batch in which the page was written. The page may be changed until that batch
+   * is published.
    */
   static long epoch(PageMemory s, long b) {
     return s.getLong(b + AT_EPOCH);

@@ -4,12 +4,13 @@ package io.cairn.kernel.index;
 import java.util.Arrays;
 
 /**
- * A page on the heap, where it is packed and unpacked as a whole; the layout is that of {@link
- * Page}.
+ * A copy of a page on the Java heap, used to pack and unpack the whole page; the layout is that of
+ * {@link Page}.
  *
- * <p>A restart packs and unpacks every page of the index before this code is compiled. Accesses to
- * single bytes of an array are fast even in the interpreter, and they compile in a tenth of the
- * time that accesses to memory segments need. So this class reads and writes bytes, not words.
+ * <p>A restart packs and unpacks every page of the index before the JIT compiler has compiled this
+ * code. Accesses to single bytes of an array are fast even in the interpreter, and they compile in
+ * a tenth of the time that accesses to memory segments need. So this class reads and writes bytes,
+ * not words.
  */
 final class PageImage {
   private final byte[] bytes = new byte[Page.SIZE];

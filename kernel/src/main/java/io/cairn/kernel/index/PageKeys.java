@@ -69,7 +69,10 @@ final class PageKeys {
     return Math.max(0, suffix - Page.START) + (tail ? Page.TAIL_LINK : 0);
   }
 
-  /** Whether the page shares its prefix with the key and has room for it as another row. */
+  /**
+   * Whether the key begins with the page's prefix, and the page has space for the key as another
+   * row.
+   */
   static boolean takes(PageMemory s, long b, byte[] key, int at, int headLength, boolean tail) {
     int prefix = Page.prefixLength(s, b);
     if (headLength < prefix || compare(key, at, s, b + Page.HEAP_END - prefix, prefix) != 0) {
@@ -156,7 +159,10 @@ final class PageKeys {
     return found >= 0 ? found : -found - 2;
   }
 
-  /** Compares a key with the key of a row. Their prefix and start are known to be equal. */
+  /**
+   * Compares a key with the key of a row. The page prefix and the next four bytes are known to be
+   * equal.
+   */
   private static int compareAfterStart(
       PageSlab slab, PageMemory s, long b, long row, byte[] key, int from, int length) {
     int rowLength = suffixLength(s, row);

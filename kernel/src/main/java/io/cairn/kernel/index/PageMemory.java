@@ -9,9 +9,10 @@ import java.nio.ByteOrder;
  * A chunk of {@link PageSlab}. Numbers are little endian and need no alignment. Access is checked:
  * it fails outside the chunk, and after the slab has been closed.
  *
- * <p>Numbers go through a buffer over the segment. The segment's own accessors are chains of method
- * handles, which are slow until the optimizing compiler has inlined them, and make each method that
- * reads a page expensive to compile. A new server pays both costs during its first requests.
+ * <p>Numbers are read and written through a buffer that wraps the memory segment. The segment's own
+ * accessors are chains of method handles, which are slow until the optimizing compiler has inlined
+ * them, and make each method that reads a page expensive to compile. A new server pays both costs
+ * during its first requests.
  */
 final class PageMemory {
   private final MemorySegment segment;

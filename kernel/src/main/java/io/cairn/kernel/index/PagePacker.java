@@ -5,8 +5,9 @@ package io.cairn.kernel.index;
  * Packs rows that arrive in key order into pages of one level, about 90% full.
  *
  * <p>The last row is held back until its successor is known, so that pages are cut where the next
- * row would not fit and the separator can be made from both neighbours. Finished pages become the
- * rows of {@link #pages}, from which the level above is packed in the same way.
+ * row would not fit and the separator key can be computed from the rows on both sides of the cut.
+ * Finished pages become the rows of {@link #pages}, from which the level above is packed in the
+ * same way.
  */
 final class PagePacker {
 
@@ -25,7 +26,10 @@ final class PagePacker {
   /** One row for each page written: its number and, except for the first, its separator. */
   private final PageRows pages = new PageRows(true);
 
-  /** The length of the rows' common prefix, and the heap bytes of their keys without it. */
+  /**
+   * The length of the rows' common prefix, and the heap bytes that their keys need without that
+   * prefix.
+   */
   private int prefix;
 
   private int heapBytes;

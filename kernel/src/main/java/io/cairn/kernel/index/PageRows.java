@@ -4,7 +4,7 @@ package io.cairn.kernel.index;
 import java.util.Arrays;
 
 /**
- * The rows of one or more pages, unpacked for reshaping.
+ * The rows of one or more pages, unpacked so that they can be rearranged.
  *
  * <p>Every change that does not fit into a page in place (a wider column, a key without the page's
  * prefix, a split, a merge, a removal, a bulk load) unpacks pages into this form, changes it, and
@@ -12,8 +12,8 @@ import java.util.Arrays;
  * hundred inserts.
  *
  * <p>Rows of inner pages use {@link #link} for the child and {@link #version} for the number of
- * live keys below it. The key of an inner page's first row is not packed, since the page's own row
- * in its parent has it.
+ * live keys below it. The key of an inner page's first row is not packed, because the parent's row
+ * for that page holds the key.
  */
 final class PageRows {
 
@@ -254,8 +254,8 @@ final class PageRows {
    *
    * <p>Keys often arrive in ascending order, so a new last row moves to the right page alone and
    * leaves the left page full. A new first row that lacks the common prefix moves to the left page
-   * alone, because it would lengthen all other rows. Otherwise both pages get about the same number
-   * of bytes.
+   * alone, because it would shorten the prefix and so lengthen all other keys. Otherwise both pages
+   * get about the same number of bytes.
    */
   int cut(int from, int to, int inserted) {
     if (inserted == to - 1) {

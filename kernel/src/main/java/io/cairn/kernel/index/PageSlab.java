@@ -6,7 +6,7 @@ import java.lang.foreign.Arena;
 import java.util.Arrays;
 
 /**
- * Off-heap memory in pages of 4 KiB, named by small numbers.
+ * Off-heap memory in pages of 4 KiB, identified by page numbers.
  *
  * <p>Memory is allocated in chunks of 1 MiB that are kept until the slab is closed; freed pages are
  * reused before a new chunk is allocated. Page 0 is never used, so that 0 can mean "none" in links.

@@ -6,7 +6,8 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which published states are being read: one padded slot per open view, holding its epoch.
+ * Tracks which published states are being read: each open view holds one padded slot, which
+ * contains the epoch of the view's state.
  *
  * <p>Readers claim a slot with a compare-and-set and clear it with a release store; the writer only
  * reads them. If all slots of a block are taken another block is appended, so a reader never waits.
@@ -75,7 +76,7 @@ final class ReaderSlots {
     return first;
   }
 
-  /** The smaller of {@code none} and the oldest epoch that is being read. */
+  /** The oldest epoch that is being read, or {@code none} if that is smaller or no view is open. */
   long oldest(long none) {
     long oldest = none;
     for (Block block = first; block != null; block = block.next) {

@@ -5,9 +5,9 @@ package io.cairn.kernel.index;
  * Keeps pages that the newest tree has replaced until no reader can reach them.
  *
  * <p>A page retired while batch {@code n} is written is part of states up to {@code n - 1}. It is
- * freed once every open view and every view that can still be opened is of state {@code n} or
+ * freed once every open view, and every view that can still be opened, shows state {@code n} or
  * later. The last two published states can be pinned: the index publishes a root before the store
- * makes it visible to readers, which still use the previous one at that moment.
+ * makes it visible to readers, and until then readers still use the previous root.
  *
  * <p>A reader announces its epoch in a slot and then reads {@link #pinnable}; the writer raises
  * {@code pinnable} and then reads the slots. All four are volatile accesses, so when a reader and
@@ -100,7 +100,7 @@ final class Reclamation {
     }
   }
 
-  /** The number of pages that wait for readers. */
+  /** The number of retired pages that have not been freed yet. */
   int waiting() {
     return count;
   }

@@ -47,7 +47,10 @@ final class Tree {
     }
   }
 
-  /** The share of the pages below {@code page} that holds tombstones of {@code revision}. */
+  /**
+   * Estimates the bytes that the tombstones of {@code revision} take in the subtree of {@code
+   * page}.
+   */
   static long tombstoneBytes(PageSlab slab, int page, long revision) {
     PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);

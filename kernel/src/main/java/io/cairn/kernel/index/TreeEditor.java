@@ -14,8 +14,8 @@ package io.cairn.kernel.index;
 final class TreeEditor {
 
   /**
-   * The maximum depth of the tree. Pages hold at least three rows, so no real number of keys
-   * reaches it.
+   * The maximum depth of the tree. Pages hold at least three rows, so no realistic number of keys
+   * reaches this depth.
    */
   private static final int DEPTH_MAX = 64;
 
@@ -77,7 +77,7 @@ final class TreeEditor {
     }
   }
 
-  /** Adds {@code change} to the number of live keys in each page of the path. */
+  /** Adds {@code change} to the count of live keys in each page on the path. */
   void addAlive(int change) {
     for (int level = 0; level < depth; level++) {
       PageMemory s = memory(path[level]);
@@ -188,7 +188,10 @@ final class TreeEditor {
     }
   }
 
-  /** Writes rows into {@code page} and as many new pages as needed, which are promoted. */
+  /**
+   * Writes rows into {@code page} and as many new pages as needed, which are then added to the
+   * parent level.
+   */
   private void spread(PageRows rows, int from, int to, int page, int inserted, PageRows promoted) {
     if (rows.size(from, to) <= Page.CAPACITY) {
       rows.write(from, to, memory(page), base(page), reclamation.batch());
@@ -220,7 +223,8 @@ final class TreeEditor {
   }
 
   /**
-   * Replaces the current leaf by fewer or shorter rows of the same keys; the path becomes invalid.
+   * Replaces the rows of the current leaf by {@code rows}, which are a subset of them and may take
+   * less space. The path becomes invalid.
    */
   void shrink(PageRows rows) {
     int leaf = path[depth];
@@ -239,7 +243,8 @@ final class TreeEditor {
     PageRows rows = new PageRows(true);
     rows.load(memory(parent), base(parent));
     discard(path[level]);
-    // The row that becomes the first row of an inner page needs no key.
+    // The first row of an inner page stores no key. So if row 0 is removed, the key tail to discard
+    // is that of row 1.
     discardTail(rows.tailPage[i == 0 && rows.count > 1 ? 1 : i]);
     rows.remove(i);
     rows.write(0, rows.count, memory(parent), base(parent), reclamation.batch());
@@ -319,7 +324,7 @@ final class TreeEditor {
     return copy;
   }
 
-  /** Discards a page of the tree: at once if it was never published. */
+  /** Discards a page of the tree. A page that was never published is freed at once. */
   private void discard(int page) {
     if (Page.epoch(memory(page), base(page)) == reclamation.batch()) {
       slab.free(page);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The key index: which revisions each key has, in key order, outside the heap.
+ * The key index, which maps each key to its revisions. It is sorted by key and held outside the
+ * heap.
  *
  * <p>A B+tree of 4 KiB pages, copied on write once per batch. Leaves hold prefix-compressed keys
  * and packed columns of the newest record of each key; older records are linked to it as a chain in
@@ -26,8 +27,8 @@
  * <p>This package must never know values, the engine, whether a lease exists, or whether a revision
  * may still be read (callers compare with the compact revision first).
  *
- * <p>Locks: {@link io.cairn.kernel.index.PageSlab} takes one around its list of free pages, held
- * for a few instructions, contended only during a bulk load.
+ * <p>Locks: {@link io.cairn.kernel.index.PageSlab} has a lock for its list of free pages. The lock
+ * is held for a few instructions, and is contended only during a bulk load.
  *
  * <p>Start reading at {@link io.cairn.kernel.index.KeyIndex}; inside, at {@link
  * io.cairn.kernel.index.Page} for the layout and {@link io.cairn.kernel.index.TreeEditor} for how a

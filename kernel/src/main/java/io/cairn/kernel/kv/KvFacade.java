@@ -101,12 +101,12 @@ public final class KvFacade implements KvService {
   }
 
   @SuppressWarnings(
-      "ReferenceEquality") // The member itself is recognised by the identity of the caller object.
+      "ReferenceEquality") // The member's own caller object is recognised by identity.
   private <R> CompletableFuture<R> checkedRange(
       Caller caller, RangeRequest request, Supplier<CompletableFuture<R>> read) {
     try {
-      // A learner may serve reads from its own process, which uses them to find out whether it is
-      // ready.
+      // A learner serves reads from its own process, because the process uses such reads to check
+      // whether the member is ready.
       Reason refusal =
           request.serializable() || caller == Caller.LOCAL
               ? memberStatus.rejectionWithoutLeader(caller)
@@ -302,8 +302,8 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * Returns the permission check of a read. The credential must not be outdated by a change of
-   * users or roles. As in etcd, this applies even to a transaction without any keys.
+   * Returns the permission check of a read. The check fails if the credential is older than the
+   * last change of users or roles. As in etcd, this applies even to a transaction without any keys.
    */
   private static Callers.Rejection permission(Operation operation) {
     return (access, identity) -> {

@@ -25,8 +25,8 @@ final class LocalRanges {
     long at = ReadRevision.of(request.revision(), view.state());
     RangeReader read = new RangeReader(view.keys(), request, at);
     if (records.isShort() && !request.range().isSingle()) {
-      // Counting keys at an older revision requires a scan, so even the check for a short read may
-      // be slow.
+      // Counting keys at an older revision requires a scan. So even finding out whether such a read
+      // is short could be slow, and it is treated as long.
       if (at != IndexReader.LATEST || read.keysMax() > Scale.count(ReadExecutor.SHORT_KEYS)) {
         return null;
       }

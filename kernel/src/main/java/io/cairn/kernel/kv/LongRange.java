@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
  * long response is held in memory if memory is free, and is read twice otherwise.
  *
  * <p>The revision stays pinned until the response is complete, so that compaction does not free it.
- * If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state is measured
- * again; a response that is being sent fails.
+ * If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state starts again, and
+ * a response that is already being sent fails.
  */
 @OnLane("owner")
 final class LongRange implements LongRangeResult {
   /**
-   * The maximum number of attempts to read the newest state if compactions keep overtaking the
-   * read.
+   * The maximum number of attempts to read the newest state if compactions keep removing the
+   * revision that is being read.
    */
   private static final int ATTEMPTS = 3;
 
@@ -54,7 +54,7 @@ final class LongRange implements LongRangeResult {
   private final AnswerRoom room;
   private final CompletableFuture<RangeAnswer> result = new CompletableFuture<>();
 
-  // All fields below are handed from one part to the next: only one part is read at a time.
+  // Only one part is read at a time, so the fields below are used by one thread at a time.
 
   private int attempt = 1;
 
@@ -92,7 +92,7 @@ final class LongRange implements LongRangeResult {
         && request.order() != RangeRequest.SortOrder.DESCEND;
   }
 
-  /** Reads the range, or measures it. */
+  /** Reads the range. If there is not enough memory for its records, only measures their size. */
   CompletableFuture<RangeAnswer> read() {
     readNext();
     return result;
@@ -190,7 +190,7 @@ final class LongRange implements LongRangeResult {
       readNext();
       return;
     }
-    // The range has been measured. From now on the transport requests the parts.
+    // The size of the range is known. From now on the transport requests the parts.
     place = request.range().key();
     left = request.limit() > 0 ? Math.min(request.limit(), count) : count;
     result.complete(this);
@@ -206,7 +206,8 @@ final class LongRange implements LongRangeResult {
     }
     attempt++;
     if (held != null) {
-      held = new ArrayList<>(); // A null list stays null: the read then only measures the range.
+      // If `held` is null, it stays null, and the new attempt only measures the range.
+      held = new ArrayList<>();
     }
     heldBytes = 0;
     takenBytes = 0;

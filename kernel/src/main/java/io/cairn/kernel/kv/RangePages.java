@@ -47,12 +47,12 @@ final class RangePages implements RangeStream {
   private final RangeRequest request;
   private final MemberStatus memberStatus;
   private final int maxRequestBytes;
-  // Passed from one page to the next; the caller requests one at a time.
+  // Only one thread uses this field at a time, because the caller requests one part at a time.
   private Place place;
-  // The memory reserved for the previous part. It is passed from one page to the next.
+  // The memory reserved for the previous part. Only one thread uses this field at a time.
   private long taken;
-  // The revision of all parts, pinned when the first one is read. It is passed from one page to the
-  // next.
+  // The revision of all parts, pinned when the first one is read. Only one thread uses this field
+  // at a time.
   private RevisionPins.@Nullable Pin pin;
 
   RangePages(
@@ -73,7 +73,8 @@ final class RangePages implements RangeStream {
   @Override
   public CompletionStage<Part> next() {
     Place from = place;
-    // A request for another page means that the previous page was sent.
+    // A request for another part means that the previous part was sent, so its memory can be
+    // released.
     caller.call().room().giveBack(taken);
     taken = 0;
     CompletableFuture<Step> step = reads.run(caller, (view, records) -> read(from, view, records));
@@ -109,7 +110,7 @@ final class RangePages implements RangeStream {
         return null;
       }
       latest = view.state().revision();
-      unpin(); // The read may have started before.
+      unpin(); // An earlier attempt at this read may have left a pin.
       pin = reads.pin(caller, at == IndexReader.LATEST ? latest : at);
       count = new RangeReader(view.keys(), request, at).count();
     } else {

@@ -36,7 +36,7 @@ final class ReadExecutor {
   /** The largest response of a read on the caller's thread, unless it is a single record. */
   private static final int SHORT_BYTES = 64 << 10;
 
-  /** The memory overhead of a record. */
+  /** The memory overhead of a record, in bytes. */
   static final int RECORD_BYTES = 32;
 
   /**
@@ -46,8 +46,8 @@ final class ReadExecutor {
   static final long FREE_BYTES = 64 << 10;
 
   /**
-   * The maximum number of attempts to read the newest state if compactions keep overtaking the
-   * read.
+   * The maximum number of attempts to read the newest state if compactions keep removing the
+   * revision that is being read.
    */
   private static final int ATTEMPTS = 3;
 
@@ -114,7 +114,8 @@ final class ReadExecutor {
       R result = read.run(view, new InMemory());
       return result == null ? null : CompletableFuture.completedFuture(result);
     } catch (StoreException refusal) {
-      // A compaction may have overtaken the newest state; on a lane the read starts again.
+      // A compaction may have removed the revision that was the newest when the read began. In that
+      // case the read is repeated on a lane.
       return refusal.reason() instanceof Reason.Compacted
           ? null
           : CompletableFuture.failedFuture(refusal);
@@ -164,11 +165,11 @@ final class ReadExecutor {
         });
   }
 
-  /** The read needs more memory than is free. This exception never leaves the class. */
+  /** Thrown when the read needs more memory than is free. This exception never leaves the class. */
   private static final class MemoryUnavailable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** The memory that the read needs at least. */
+    /** The minimum memory that the read needs. */
     private final long bytes;
 
     MemoryUnavailable(long bytes) {
@@ -204,8 +205,8 @@ final class ReadExecutor {
         return Objects.requireNonNull(read.run(view, gathered));
       } catch (StoreException refusal) {
         gathered.giveBack();
-        // A read at a given revision would be refused again; a read of the newest state can use a
-        // newer one.
+        // Retry only a read of the newest state, which can use a newer revision. A read at a fixed
+        // revision would be refused again.
         if (!(refusal.reason() instanceof Reason.Compacted) || attempt == ATTEMPTS) {
           throw refusal;
         }
@@ -221,7 +222,7 @@ final class ReadExecutor {
     return new StoreException(new Reason.Internal(bug.toString()));
   }
 
-  /** Gives up at the first record that is not in memory. */
+  /** A source of records that gives up at the first record that is not in memory. */
   private final class InMemory implements Records {
     private long bytes;
 
@@ -237,7 +238,7 @@ final class ReadExecutor {
 
     @Override
     public boolean gathered(long bytes) {
-      return true; // A short read collects little.
+      return true; // A short read takes so little memory that no reservation is needed.
     }
 
     @Override
@@ -257,7 +258,7 @@ final class ReadExecutor {
     }
   }
 
-  /** Reserves memory for the response, and reads from the engine. */
+  /** A source of records that reserves memory for the response and may read from the engine. */
   private final class Anywhere implements Records {
     private final Caller caller;
     private final boolean counted;

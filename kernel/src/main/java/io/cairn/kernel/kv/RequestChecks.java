@@ -68,8 +68,8 @@ final class RequestChecks {
   }
 
   /**
-   * Checks the operations of a transaction. The limit for a nested transaction is the configured
-   * limit minus the operations of the enclosing transactions.
+   * Checks the operations of a transaction. The limit on the number of operations in a nested
+   * transaction is the configured limit minus the operations of the enclosing transactions.
    */
   private static @Nullable Reason validateOperations(TxnRequest txn, int budget) {
     int operations =

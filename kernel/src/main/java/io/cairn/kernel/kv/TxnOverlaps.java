@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Enforces the rule that a list of operations must not put a key twice, nor put a key that it
  * deletes. The rule has the same gaps as in etcd: the branches of one nested transaction exclude
  * each other and may put the same key; a put is not compared with deletes of later siblings; and a
- * delete "from key" covers no keys, because its range end is taken literally.
+ * delete of all keys from a given key on is treated as covering no keys, because its range end is
+ * taken literally.
  */
 final class TxnOverlaps {
   // The keys that are put. When two sets are merged, the smaller is added to the larger, because

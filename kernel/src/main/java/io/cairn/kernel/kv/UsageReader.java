@@ -21,13 +21,13 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures a range at a cost that does not depend on its length. The index counts keys but does not
- * know the sizes of values, so the values of a sample of keys are read.
+ * Estimates the size of a range in a time that does not depend on the number of its keys. The index
+ * counts keys but does not know the sizes of values, so the values of a sample of keys are read.
  */
 final class UsageReader {
   static final int SAMPLE_KEYS_MAX = 1024;
 
-  /** The sample ends after the record that exceeds this size. */
+  /** Sampling stops once the sampled records exceed this many bytes in total. */
   static final int SAMPLE_BYTES_MAX = 2 << 20;
 
   static final int WRITES_MAX = 10_000;
@@ -35,7 +35,8 @@ final class UsageReader {
   private UsageReader() {}
 
   /**
-   * Measures the range; null if the caller's thread must not block and more than a count is wanted.
+   * Measures the range. Returns null if the calling thread must not block and the request needs
+   * more than the number of keys.
    */
   static @Nullable RangeUsage read(
       RangeUsage.Request request, StateView view, ReadExecutor.Records records) {

@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the remaining time of long leases in the log every five minutes, so that a later leader
- * does not restart them with their full TTL. At most a thousand leases per entry, and one entry per
- * second.
+ * Records the remaining time of long-lived leases in the log every five minutes, so that a later
+ * leader does not reset them to their full TTL. It proposes at most one entry per second, with at
+ * most a thousand leases.
  */
 @OnLane("lease")
 final class LeaseCheckpointer {

@@ -28,22 +28,23 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>due</td><td>gone</td><td>its revoke is applied; waiting renewals fail, because the
  * lease
  *       no longer exists</td></tr>
- *   <tr><td>any</td><td>unknown</td><td>this member no longer leads; waiting renewals complete as NotLeading</td></tr>
+ *   <tr><td>any</td><td>unknown</td><td>this member no longer leads; waiting renewals complete as
+ *   NotLeading</td></tr>
  * </table>
  *
  * <p>A due lease is never renewed, because its revoke may be in the log already, and a successful
- * keep-alive is a promise. Deadlines are in milliseconds, because the largest TTL does not fit into
- * nanoseconds; rounding never lets a lease expire early.
+ * keep-alive guarantees that the lease lasts for another TTL. Deadlines are in milliseconds,
+ * because the largest TTL does not fit into nanoseconds; rounding never lets a lease expire early.
  *
- * <p><b>Threads.</b> Any; one lock, held for one operation on a map and a heap, except for {@link
- * #promote}, which adds all leases. No callbacks run under it.
+ * <p><b>Threads.</b> Any thread may call the methods. One lock is held for one operation on a map
+ * and a heap, except in {@link #promote}, which adds all leases. No callbacks run under it.
  */
 @ThreadSafe
 final class LeaseClock implements LeaseRegistry.Listener {
   /** The maximum number of leases that may expire within one second after a change of leader. */
   static final int EXPIRIES_PER_SECOND = 750;
 
-  /** The smallest number of leases for which deadlines are spread. */
+  /** Deadlines are spread over time only if there are at least this many leases. */
   static final int SPREAD_FROM = 1000;
 
   /** The outcome of a renewal. */
@@ -86,7 +87,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
 
   /**
    * A scheduled check of a lease. Each deadline has exactly one check. Renewals do not update the
-   * heap, so a check may come too early, and is then rescheduled.
+   * priority queue of checks, so a check may come too early, and is then rescheduled.
    */
   private record Check(long atMillis, Deadline deadline) {}
 
@@ -98,7 +99,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
 
   private final TimeSource time;
   private final Object lock = new Object();
-  // Guarded by the lock, like all fields below; iterated only where the result is sorted.
+  // Guarded by the lock, like all fields below. The map's order is undefined, so code that iterates
+  // over it sorts the result.
   private final Map<Long, Deadline> deadlines = new HashMap<>();
   private final PriorityQueue<Check> checks = new PriorityQueue<>(BY_TIME);
   // The term in which this member tracks deadlines; 0 if it is not tracking them.
@@ -190,9 +192,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
         return;
       }
       waiting = deadline.waiting;
-      // The lease's check stays in the heap until it is due. A client that grants and revokes long
-      // leases in a loop would fill the heap, so stale checks are removed when they outnumber the
-      // leases.
+      // The lease's check stays in the priority queue until it is due. A client that grants and
+      // revokes long-lived leases in a loop would make the queue grow without bound, so stale
+      // checks are removed when they outnumber the leases.
       if (checks.size() > 2 * deadlines.size() + Scale.count(SPREAD_FROM)) {
         checks.removeIf(check -> deadlines.get(check.deadline().id) != check.deadline());
       }
@@ -238,7 +240,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
     }
   }
 
-  /** The number of renewals. */
+  /** The number of renewals so far. */
   long renewals() {
     synchronized (lock) {
       return renewals;
@@ -292,8 +294,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * The command that revokes a lease, if the lease is past its deadline and this member still keeps
-   * the deadlines in {@code sinceTerm}; otherwise null.
+   * Returns the command that revokes a lease, if the lease is past its deadline and this member
+   * still keeps the deadlines in {@code sinceTerm}; otherwise null.
    */
   @Nullable LeaseRevoke revokeIfDue(long id, long sinceTerm) {
     long now = nowMillis();

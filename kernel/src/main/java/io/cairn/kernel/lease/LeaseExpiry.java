@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Proposes to revoke expired leases, at etcd's rate.
  *
- * <p>A failed revoke is not repeated at once: the clock returns the lease again after the request
- * timeout, if it still exists.
+ * <p>A failed revoke is not repeated at once: the lease clock reports the lease as expired again
+ * after the request timeout, if it still exists.
  */
 @OnLane("lease")
 final class LeaseExpiry {
   /** The interval at which the clock is checked. */
   static final int PASS_MILLIS = 500;
 
-  /** The maximum number of leases that one pass takes. */
+  /** The maximum number of expired leases that one pass takes from the lease clock. */
   static final int LEASES_PER_PASS = 500;
 
   /** The maximum number of revokes in flight. */
@@ -106,12 +106,14 @@ final class LeaseExpiry {
       if (id == null) {
         return;
       }
-      // The term was read before the lease was taken, so it is never newer than the decision.
+      // The term was read before the lease was found expired. So the command never carries a later
+      // term than the one in which the expiry was decided.
       Command.@Nullable LeaseRevoke revoke = clock.revokeIfDue(id, backlogTerm);
       if (revoke != null) {
         outstanding++;
         if (probe.hit(REVOKE_LATE)) {
-          // Another member may lead by then; the term in the command protects the lease.
+          // Another member may lead by then. In that case the command has no effect, because it
+          // carries the old term.
           scheduler.after(lateNanos(), lane, () -> propose(revoke));
         } else {
           propose(revoke);

@@ -207,7 +207,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     if (caller.requireLeader()) {
       noLeaderNotifier.add(lost);
     }
-    // A leader is required only when the stream opens: an election must not end the stream.
+    // A leader is required only when the stream opens, because an election must not close the
+    // stream.
     Caller withoutLeaderRequirement =
         caller.requireLeader()
             ? new Caller(
@@ -233,7 +234,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         identity ->
             StoreFutures.then(
                 leaderForwarder.run(caller, new TimeToLiveWork(caller, id, keys)),
-                // Checks exactly the keys in the response, even if others were attached meanwhile.
+                // Check the permission for exactly the keys in the response, even if other keys
+                // were attached meanwhile.
                 found -> {
                   Reason denied =
                       LeasePermissions.rejectionToRead(callers.view(), identity, found.keys());

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Checks the permissions of a user on all keys of a lease. A user that can revoke a lease, or keep
  * it alive, controls the lifetime of its keys.
  *
- * <p>A lease may have very many keys, and gets more with each put. So the registry stores the last
- * user that was allowed to write all of them: while the same user attaches keys, no key is checked
- * twice.
+ * <p>A lease may have very many keys, so checking all of them at each put would be slow. The
+ * registry therefore stores the last user that was allowed to write all of them: while the same
+ * user attaches keys, no key is checked twice.
  */
 @ThreadSafe
 public final class LeasePermissions {
@@ -65,14 +65,15 @@ public final class LeasePermissions {
   }
 
   /**
-   * Checks like {@link #rejectionToWrite}, on the apply lane, before {@code identity} attaches
-   * another key that it may write.
+   * Makes the check of {@link #rejectionToWrite} on the apply lane, before {@code identity}
+   * attaches another key to the lease. The permission to write that key is checked separately.
    */
   public @Nullable Reason rejectionToAttach(AccessView access, Identity identity, long lease) {
     Reason refusal = rejectionToWrite(access, identity, lease);
     if (refusal == null) {
-      // If the credential grants roles, the user name does not determine the permissions. The
-      // previously stored user may not be permitted to write the new key.
+      // If the credential grants roles, the user name does not determine the permissions, so the
+      // user is not stored. The previously stored user is cleared, because it may lack the
+      // permission to write the new key.
       leases.noteWriter(
           lease,
           identity.roles().isEmpty()
@@ -106,7 +107,8 @@ public final class LeasePermissions {
       Identity identity,
       Predicate<Predicate<Bytes>> keys,
       Function<KeyRange, Access> wanted) {
-    // As in etcd, administrators need no newer credential after a change of users or roles.
+    // As in etcd, an administrator's credential is accepted even if it is older than the last
+    // change of users or roles.
     if (!access.enabled()
         || access.check(identity, new Access.Administer()) == null
         || access.check(identity, wanted.apply(KeyRange.ALL)) == null) {

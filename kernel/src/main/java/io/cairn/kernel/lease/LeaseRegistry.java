@@ -91,8 +91,8 @@ public final class LeaseRegistry {
 
   /**
    * Takes over the content of {@code other}, which is not used afterwards. Runs on the apply lane
-   * of a member that does not lead. A follower keeps no deadlines, and a later leader restarts all
-   * of them.
+   * of a member that does not lead. A follower keeps no deadlines, and a later leader resets every
+   * lease to its TTL.
    */
   public void replaceWith(LeaseRegistry other) {
     synchronized (leases) {

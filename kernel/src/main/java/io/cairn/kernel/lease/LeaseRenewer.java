@@ -36,9 +36,10 @@ import org.jspecify.annotations.Nullable;
  * members.
  *
  * <p>A renewal promises the whole TTL from the moment of the request. So after the request, a
- * majority has to confirm that this member still leads. Any later leader then starts the TTL after
- * the request. An earlier confirmation is not enough, however recent it seems: members may have
- * different election timeouts, and the clock of a machine stops while the machine is suspended.
+ * majority has to confirm that this member still leads. Any later leader therefore takes office
+ * after the request, and restarts the TTL at that time. An earlier confirmation is not enough,
+ * however recent it seems: members may have different election timeouts, and the clock of a machine
+ * stops while the machine is suspended.
  */
 @ThreadSafe
 final class LeaseRenewer {
@@ -47,7 +48,10 @@ final class LeaseRenewer {
   /** The memory overhead of a key in a response. */
   private static final int KEY_BYTES = 64;
 
-  /** The keys of a response may take this many bytes however small the memory budget is. */
+  /**
+   * The minimum limit on the bytes of keys in a response. It applies however small the memory
+   * budget is.
+   */
   private static final long KEYS_BYTES_MIN = 4 << 20;
 
   private final ServiceContext context;
@@ -238,8 +242,8 @@ final class LeaseRenewer {
     if (lease == null) {
       return CompletableFuture.completedFuture(unknown);
     }
-    // Read the keys before the deadline. If the lease is revoked meanwhile, the deadline is
-    // missing.
+    // Read the keys before the deadline. A revoke during the read is then detected, because the
+    // deadline is missing.
     List<Bytes> keys = withKeys ? findKeys(id) : List.of();
     Long left = clock.remainingMillis(id);
     if (left != null) {
@@ -256,7 +260,7 @@ final class LeaseRenewer {
   /**
    * The keys that are attached to a lease, in byte order.
    *
-   * @throws StoreException if they take more memory than a response may
+   * @throws StoreException if they take more memory than is allowed for a response
    */
   List<Bytes> findKeys(long id) {
     List<Bytes> keys = new ArrayList<>();
@@ -276,8 +280,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * Runs {@code action} once everything that is committed now has been applied, or refuses after a
-   * second.
+   * Runs {@code action} once everything that is committed now has been applied, or fails {@code
+   * result} if that takes more than a second.
    */
   private void whenApplied(CompletableFuture<?> result, Consumer<State> action) {
     CompletableFuture<@Nullable State> applied = new CompletableFuture<>();

@@ -76,13 +76,15 @@ public final class AlarmRegistry {
     return raised.noSpace;
   }
 
-  /** Whether members are known to differ. Any thread. */
+  /**
+   * Whether a corruption alarm is raised, which means that the members' data differs. Any thread.
+   */
   @OnLane("any")
   public boolean isCorrupt() {
     return raised.corrupt;
   }
 
-  /** The alarms of {@code kind}, all for {@link Alarm.Kind#NONE}. Any thread. */
+  /** The alarms of {@code kind}, or all alarms if it is {@link Alarm.Kind#NONE}. Any thread. */
   @OnLane("any")
   public List<Alarm> list(Alarm.Kind kind) {
     List<Alarm> all = raised.alarms;
@@ -139,7 +141,7 @@ public final class AlarmRegistry {
             .array());
   }
 
-  /** etcd's number of a kind, 0 for one that cannot be raised. */
+  /** etcd's number for an alarm kind; 0 for a kind that cannot be raised. */
   static int code(Alarm.Kind kind) {
     return switch (kind) {
       case NONE, UNKNOWN -> 0;

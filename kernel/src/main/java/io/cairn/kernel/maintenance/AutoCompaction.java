@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * newest revisions.
  *
  * <p>With a period T, the revision is sampled every tenth of an hour, or of T if that is shorter.
- * Once T has passed since the start, the revision of T ago becomes the compact revision, and again
- * every hour (or T). With a revision count N, every five minutes the compact revision is raised to
- * N below the current revision. A failed compaction is tried again at the next sample.
+ * Once T has passed since the start, the revision of T ago becomes the compact revision, and this
+ * is repeated every hour, or every T if that is shorter. With a revision count N, every five
+ * minutes the compact revision is raised to N below the current revision. A failed compaction is
+ * tried again at the next sample.
  */
 @ThreadSafe
 public final class AutoCompaction {
@@ -146,7 +147,7 @@ public final class AutoCompaction {
     }
   }
 
-  /** Keeps the revisions of a period. */
+  /** The policy that retains the revisions of a recent period. */
   private static final class ByTime implements Policy {
     private final long periodNanos;
     private final TimeSource time;
@@ -200,7 +201,7 @@ public final class AutoCompaction {
     }
   }
 
-  /** Keeps a fixed number of revisions. */
+  /** The policy that retains a fixed number of revisions. */
   private static final class ByNumber implements Policy {
     private final long count;
     private long reachedRevision;

@@ -13,8 +13,8 @@ final class ConvertedEntries implements Cursor {
   private final BinaryOperator<Bytes> toValue;
 
   /**
-   * Returns the keys of {@code stored}, and as values the results of {@code toValue} for key and
-   * value.
+   * Creates a cursor with the keys of {@code stored}. Each value is the result of {@code toValue}
+   * for the stored key and value.
    */
   ConvertedEntries(Cursor stored, BinaryOperator<Bytes> toValue) {
     this.stored = stored;

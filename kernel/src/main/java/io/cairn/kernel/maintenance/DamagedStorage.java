@@ -33,10 +33,11 @@ import org.jspecify.annotations.Nullable;
  * can do without it. The member stops through an exception on a lane, as after any failure of the
  * engine.
  *
- * <p>A member that will be rebuilt stops only if a majority of the voters respond that they are
- * sound. It stops calling itself sound before it asks. So two members that find damage at the same
- * time do not count on each other. Until it may stop, the member keeps voting, transfers leadership
- * whenever it leads, and is not ready.
+ * <p>A member that will be rebuilt stops only if a majority of the voters respond that their
+ * engines are sound, that is, not known to be damaged. It reports its own engine as damaged before
+ * it asks them. So two members that find damage at the same time do not count each other as sound.
+ * Until it may stop, the member keeps voting, transfers leadership whenever it leads, and is not
+ * ready.
  */
 @ThreadSafe
 public final class DamagedStorage implements Consumer<StorageException.Damaged> {
@@ -60,7 +61,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   // Written by the thread that stops the member, read by the lane.
   private volatile boolean stopped;
 
-  /** The other voters: those that are sound, and those whose release does not know the question. */
+  /**
+   * The responses of the other voters: those whose engines are sound, and those whose release is
+   * too old to support the request.
+   */
   private record Census(List<Long> sound, List<Long> older, int voters) {
     boolean hasMajority() {
       return sound.size() + older.size() > voters / 2;
@@ -92,7 +96,9 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     distrust = whenFound;
   }
 
-  /** Keeps the member from stopping itself, because it is being stopped. */
+  /**
+   * Keeps the member from stopping itself after damage, because a shutdown is already in progress.
+   */
   public void stop() {
     stopped = true;
   }
@@ -117,8 +123,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * Called when a majority of the members has other data at {@code revision}. The member refuses
-   * clients from then on, if it can be rebuilt.
+   * Called when a majority of the members has different data at {@code revision}. The member
+   * refuses clients from then on, if it can be rebuilt.
    */
   public void contradicted(long revision) {
     var _ =
@@ -131,7 +137,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
             });
   }
 
-  /** The failure with which a member stops if a majority has other data at {@code revision}. */
+  /** The failure with which a member stops if a majority has different data at {@code revision}. */
   public static StorageException.Damaged divergence(long revision) {
     return new StorageException.Damaged(
         "a majority of the members has other data at revision " + revision);
@@ -145,7 +151,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     return takeCensus().thenApply(census -> census.older().isEmpty());
   }
 
-  /** Responds to another member that has found damage. */
+  /** Tells another member that has found damage whether this member's engine is sound. */
   public PeerResponse soundness() {
     return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();
   }
@@ -222,7 +228,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
                 }
               })
               .exceptionallyCompose(failure ->
-                  // Every release serves this request, and a member that is down serves none.
+                  // The voter may be down or run an older release. Every release serves
+                  // CompactionHash, so a response to that request identifies an older release.
                   StoreFutures.cause(failure) instanceof TimeoutException
                       ? CompletableFuture.completedFuture(null)
                       : calls

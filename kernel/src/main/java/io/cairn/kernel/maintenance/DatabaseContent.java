@@ -52,7 +52,7 @@ public final class DatabaseContent {
     this.membership = MemberRegistry.read(view);
   }
 
-  /** All buckets by name, ascending. Reads the small tables at once. */
+  /** Returns all buckets, sorted by name. The small tables are read immediately. */
   public static List<BucketSource> of(StorageView view) {
     DatabaseContent content = new DatabaseContent(view);
     return List.of(

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a cluster may prepare a downgrade: to the minor version before its own, and only
- * one at a time.
+ * Decides whether a cluster may prepare a downgrade. The target must be the minor version before
+ * the cluster's own, and no other downgrade may be in progress.
  */
 final class Downgrades {
   private static final Pattern FORM =

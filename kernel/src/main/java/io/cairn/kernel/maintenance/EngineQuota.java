@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * later records will use it, and an engine that never returns it to the file system would otherwise
  * stay over the quota after any compaction.
  *
- * <p>The engine must not be queried on the request path, so its size is sampled ten times a second
- * while it matters: while writes arrive, and while it is near the quota, because compaction or
- * defragmentation may then reduce it at any time. Between two samples, admitted writes are added
- * with their estimated cost.
+ * <p>The engine must not be queried on the request path, so its size is sampled ten times a second.
+ * Sampling runs while writes arrive. It also runs while the size is near the quota, because
+ * compaction or defragmentation may reduce the size at any time. Between two samples, the estimated
+ * size of each admitted write is added to the last sample.
  *
  * <p>The alarm stops writes on all members until an operator clears it. So it is raised only on the
  * basis of a recent sample from an engine that has not failed.
@@ -45,8 +45,8 @@ public final class EngineQuota implements Quota {
   private final Lane lane;
   private final EventLog log;
 
-  // The cost of the writes admitted since the last sample. Any thread adds to it, and the lane
-  // resets it.
+  // The estimated bytes of the writes admitted since the last sample. Any thread adds to it, and
+  // the lane resets it.
   private final LongAdder admitted = new LongAdder();
   // Whether a sample is scheduled; the thread that sets it schedules one.
   private final AtomicBoolean sampling = new AtomicBoolean();
@@ -89,7 +89,7 @@ public final class EngineQuota implements Quota {
     return raise();
   }
 
-  /** Samples at once, because the engine may have become smaller. */
+  /** Samples the engine's size immediately, because the engine may have become smaller. */
   public void refresh() {
     if (!isUnlimited()) {
       lane.execute(this::measure);
@@ -116,7 +116,8 @@ public final class EngineQuota implements Quota {
     try {
       sampledBytes = engine.size().inUseBytes();
     } catch (StorageException.Refused failedOrClosed) {
-      // This member is about to stop, and its engine says nothing about the size of the store.
+      // The engine has failed, so this member is about to stop. The size of a failed engine says
+      // nothing about the size of the store.
       sampledBytes = 0;
     }
     if (busy || sampledBytes > quotaBytes / 10 * 9) {
@@ -146,7 +147,10 @@ public final class EngineQuota implements Quota {
     return mine;
   }
 
-  /** Runs even if raising the alarm has failed, because the caller is over the quota anyway. */
+  /**
+   * Completes the future of the writes that wait for the alarm. It runs even if raising the alarm
+   * has failed, because those writes are refused in either case.
+   */
   private void raised(CompletableFuture<Void> mine) {
     synchronized (this) {
       raising = null;

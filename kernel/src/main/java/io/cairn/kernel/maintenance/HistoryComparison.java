@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * Detects members whose data differs from that of the others.
  *
  * <p>Every member hashes the history that a compaction frees. The leader requests the hash of the
- * last compaction from the other members, so the comparison reads no data of its own. If a majority
+ * last compaction from the other members, so the comparison itself reads no data. If a majority
  * agrees, the members that differ are at fault, and are told to rebuild their engines.
  *
  * <p>An operator can also make all members read all their data for a comparison, periodically or
@@ -40,9 +40,7 @@ public final class HistoryComparison {
   /** The timeout of a comparison in which members read all their data. */
   private static final long CONTENT_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-  /**
-   * Reported as the member at fault if there is no majority that would identify the faulty member.
-   */
+  /** The member id that is reported as faulty if no majority agrees on a hash. */
   private static final long UNKNOWN_MEMBER = 0;
 
   private final ServiceContext context;
@@ -254,7 +252,7 @@ public final class HistoryComparison {
         });
   }
 
-  /** Reports members at fault; returns whether there are any. */
+  /** Reports the members whose data has diverged, and returns whether there are any. */
   private boolean reportDiverged(Outcome own, Hashes hashes, boolean raisesAlarms) {
     List<Long> atFault = atFault(hashes.known(), hashes.members());
     if (!atFault.isEmpty()) {
@@ -303,7 +301,7 @@ public final class HistoryComparison {
                     : atFault.stream().map(Long::toHexString).toList().toString()));
     if (raisesAlarms) {
       for (long member : atFault) {
-        // If this fails, the next comparison repeats it.
+        // If this proposal fails, the next comparison proposes the alarm again.
         var _ =
             context
                 .proposer()
@@ -316,7 +314,7 @@ public final class HistoryComparison {
       if (member == context.options().memberId()) {
         damage.contradicted(revision);
       } else {
-        // If this fails, the next comparison that shows the difference repeats it.
+        // If this request fails, it is sent again by the next comparison that finds the difference.
         var _ = calls.ask(member, new PeerRequest.Contradicted(revision), RESPONSE_NANOS_MAX);
       }
     }

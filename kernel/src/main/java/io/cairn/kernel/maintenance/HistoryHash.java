@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The hash over the history of keys up to a revision R, which is the same on all members and equal
  * to etcd's hash.
  *
- * <p>{@link RecordHasher} decides which records are included. It needs the index, whose view is
- * pinned for one step only, because a long-lived view would keep pages in use; the caller ensures
- * that nothing above the compact revision is freed meanwhile.
+ * <p>{@link RecordHasher} decides which records are included. It needs the index. The index is
+ * pinned for one step at a time, because a long-lived view would keep pages in use. The caller
+ * ensures that nothing above the compact revision is freed meanwhile.
  */
 @OnLane("background")
 final class HistoryHash implements EngineScan<Outcome> {
@@ -86,7 +86,7 @@ final class HistoryHash implements EngineScan<Outcome> {
    * is hashed as it was readable under the previous compact revision, {@code floor}.
    *
    * @param bytesMax the most bytes to hash; a longer history is refused as too large. The outcome
-   *     is equal on all members, because they hash the same records
+   *     is the same on all members, because they hash the same records
    */
   static HistoryHash beforeFreeing(
       StorageView view, Supplier<IndexView> indexes, long floor, long revision, long bytesMax) {

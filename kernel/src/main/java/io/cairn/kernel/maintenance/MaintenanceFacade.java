@@ -150,7 +150,8 @@ public final class MaintenanceFacade implements MaintenanceService {
       return;
     }
     State state = context.statePublisher().state();
-    // The status of consensus may be older than the state, but an applied entry is committed.
+    // The commit index from consensus may be older than the published state. Every applied entry is
+    // committed, so take the larger of the two indexes.
     long committedIndex =
         Math.max(context.consensus().status().committedIndex(), state.appliedIndex());
     result.complete(

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * record. Below the compact revision C, a member may or may not have freed the unreadable records
  * yet. So below C the hash includes only records that no member has freed: for each key, the record
  * that is current at R. If no key exists at R, etcd instead includes the records that compaction
- * left at C. It does not do so if it hashes during a compaction to R and a key was deleted at R
- * itself.
+ * left at C. The exception is a hash that etcd computes during a compaction to R, if a key was
+ * deleted at R itself.
  */
 @OnLane("caller")
 public final class RecordHasher {
@@ -29,15 +29,18 @@ public final class RecordHasher {
   private final long compactRevision;
   private final long revision;
 
-  /** Whether a key was deleted at the revision of the compaction that the hash is taken for. */
+  /**
+   * Whether this hash is computed for a compaction, and a key was deleted at that compaction's
+   * revision.
+   */
   private final boolean endsWithDeletion;
 
   private final CRC32C crc = new CRC32C();
   private long bytes;
 
   /**
-   * The revision at which a record below the compact revision must be current to be included;
-   * determined at the first such record.
+   * A record below the compact revision is included only if it is current at this revision. The
+   * value is determined when the first such record is added.
    */
   private long currentAt = -1;
 
@@ -61,7 +64,8 @@ public final class RecordHasher {
    * Adds the next record, if every member is certain to have it.
    *
    * @param key as it is stored, a {@link RevisionKey}
-   * @param index the keys, exact from the compact revision on; null if there never was a compaction
+   * @param index the key index, readable at the compact revision and later; null if there never was
+   *     a compaction
    */
   public void add(Bytes key, Bytes record, @Nullable IndexReader index) {
     if (index == null || isIncluded(RevisionKey.parse(key), record, index)) {

@@ -17,7 +17,8 @@ final class OperationTimes {
   private record Outcomes(Histogram refused, Histogram successful) {}
 
   /**
-   * A histogram whose buckets begin at {@code firstBound} seconds and double {@code bounds} times.
+   * Creates histograms whose first bucket bound is {@code firstBound} seconds. Each of the {@code
+   * bounds} bounds is twice the previous one.
    */
   OperationTimes(double firstBound, int bounds) {
     for (OperationKind kind : OperationKind.values()) {

@@ -68,12 +68,12 @@ public final class RequestMetrics {
     return result;
   }
 
-  /** Measures the hash of the complete content. */
+  /** Measures how long it takes to hash the complete content. */
   public <R> CompletableFuture<R> hash(Supplier<CompletableFuture<R>> hash) {
     return timed(hashes, hash);
   }
 
-  /** Measures the hash of the keys at a revision. */
+  /** Measures how long it takes to hash the keys at a revision. */
   public <R> CompletableFuture<R> revisionHash(Supplier<CompletableFuture<R>> hash) {
     return timed(revisionHashes, hash);
   }
@@ -85,7 +85,7 @@ public final class RequestMetrics {
     return result;
   }
 
-  /** Measures a backup that is sent while {@code call} lasts. */
+  /** Measures how long a backup takes, from now until {@code call} ends. */
   public void backup(Caller.Call call) {
     long begun = time.nanos();
     call.onEnd(() -> backups.record(time.nanos() - begun));

@@ -34,9 +34,9 @@ public final class EngineCopy {
   /**
    * The content of an engine.
    *
-   * @param rows of all tables
-   * @param bytes of their keys and values
-   * @param revision of the store
+   * @param rows the number of rows in all tables
+   * @param bytes the size of their keys and values
+   * @param revision the store's revision
    */
   public record Content(long rows, long bytes, long revision) {}
 

@@ -11,10 +11,10 @@ import java.util.List;
  * @param clusterId the cluster
  * @param memberId this member
  * @param maxRequestBytes the largest command, as encoded for the log
- * @param maxTxnOps the most comparisons or operations of a transaction
+ * @param maxTxnOps the maximum number of comparisons or operations in a transaction
  * @param quotaBytes the engine's size at which puts are refused; 0 for etcd's default, negative for
  *     none
- * @param electionMillis the election timeout, from which etcd derives other times
+ * @param electionMillis the election timeout, from which other timeouts are derived, as in etcd
  * @param requestTimeoutMillis how long a proposal or read index may take
  * @param recoverOnLanes whether recovery may run in parts on other lanes while startup waits; false
  *     where all lanes share a thread
@@ -48,8 +48,8 @@ public record KernelOptions(
    * @param name its name
    * @param clientUrls its URLs for clients
    * @param strictReconfigCheck whether changes that endanger the quorum are refused
-   * @param learnersMax the most learners
-   * @param leaseCheckpoints whether the leader records the remaining time of long leases
+   * @param learnersMax the maximum number of learners
+   * @param leaseCheckpoints whether the leader records the remaining time of long-lived leases
    * @param corruptionAlarms whether members whose history differs from the others' raise an alarm,
    *     which stops writes; otherwise the difference is only logged
    * @param joinedMembers the members that this one learned of when it joined, used until its
@@ -113,8 +113,9 @@ public record KernelOptions(
   /**
    * How often the leader compares the members' data.
    *
-   * @param freedNanos the interval for data that compactions have freed, which costs little
-   * @param contentNanos the interval for all data, which all members then read; 0 disables it
+   * @param freedNanos the interval for comparing the hashes of compacted history, which is cheap
+   * @param contentNanos the interval for comparing all data, which every member has to read for
+   *     that; 0 disables it
    */
   public record Comparisons(long freedNanos, long contentNanos) {
     /** etcd's default intervals. */
@@ -148,7 +149,7 @@ public record KernelOptions(
 
   /** The history that automatic compaction keeps. */
   public sealed interface Retention {
-    /** Everything. */
+    /** Keeps all history. */
     record Everything() implements Retention {}
 
     /** The revisions that were current within the last {@code nanos}, a positive duration. */
@@ -181,10 +182,11 @@ public record KernelOptions(
    * The thresholds for flushing published state to the engine. A flush starts when any of them is
    * reached.
    *
-   * @param operations records and small mutations per engine commit
+   * @param operations the number of records and small mutations per engine commit
    * @param bytes bytes per engine commit
    * @param millis how long a change waits at most
-   * @param unflushedBytesMax beyond this, applying waits for the engine
+   * @param unflushedBytesMax the number of unflushed bytes above which applying waits for the
+   *     engine
    * @param barrierBytes the number of bytes, flushed or written to the log, after which a barrier
    *     is issued
    */

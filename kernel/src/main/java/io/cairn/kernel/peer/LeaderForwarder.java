@@ -74,8 +74,8 @@ public final class LeaderForwarder {
     this.time = context.time();
     KernelOptions options = context.options();
     this.timeoutNanos = options.requestTimeoutMillis() * NANOS_PER_MILLI;
-    // An attempt has its own timeout, so that a hung leader leaves time for its successor to
-    // respond. A leader may take a second to apply its committed entries.
+    // An attempt has its own timeout, so that there is time to ask the next leader if this one
+    // hangs. The timeout includes one second for a leader to apply its committed entries.
     this.attemptNanos = (2L * options.electionMillis() + 1000) * NANOS_PER_MILLI;
   }
 

@@ -33,7 +33,7 @@ final class PeerCodec {
   private static final byte CONTRADICTED = 21;
   private static final int HEAD_BYTES = 2;
 
-  /** The final refusals, by their number on the wire. */
+  /** The reasons for refusals that are not retried, indexed by their number on the wire. */
   private static final List<Reason> REFUSALS =
       List.of(
           new Reason.MemberNotFound(),

@@ -25,7 +25,7 @@ public sealed interface PeerRequest {
   /** Asks whether the member knows of no damage in its storage engine. */
   record Soundness() implements PeerRequest {}
 
-  /** Tells the member that a majority has other data at {@code revision}. */
+  /** Tells the member that a majority has different data than the member at {@code revision}. */
   record Contradicted(long revision) implements PeerRequest {}
 
   /** Requests the limits on what the member keeps in memory. */

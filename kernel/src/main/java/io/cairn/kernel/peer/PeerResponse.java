@@ -55,6 +55,6 @@ public sealed interface PeerResponse {
   /** A final refusal; another attempt would have the same result. */
   record Refused(Reason reason) implements PeerResponse {}
 
-  /** Try again: this member does not lead, or cannot decide yet. */
+  /** The sender should try again, because this member does not lead or cannot decide yet. */
   record NotNow() implements PeerResponse {}
 }

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>A command cannot carry a trace, because its content must not depend on tracing. So the member
  * that proposes it sends the trace to the leader in a separate note, under the command's request
- * id. The leader's part ends when it applies a command with this id. The note may be lost; then the
- * trace lacks the leader's part.
+ * id. The leader's span ends when it applies a command with this id. The note may be lost; then the
+ * trace lacks the leader's span.
  */
 @ThreadSafe
 public final class ProposalTraces implements ProposalObserver {
@@ -42,9 +42,10 @@ public final class ProposalTraces implements ProposalObserver {
   private final Map<Long, TracedRequest> expected = new ConcurrentHashMap<>();
 
   /**
-   * The last commands that were applied here, because a note may arrive after its command. The
-   * apply lane writes this array before it looks for the note. The thread that receives a note
-   * stores the note before it reads this array. So one of the two threads ends the traced request.
+   * The request ids of the last commands that were applied here. They are kept because a note may
+   * arrive after its command. The apply lane writes this array before it looks for the note. The
+   * thread that receives a note stores the note before it reads this array. So at least one of the
+   * two threads sees the other's write and ends the traced request.
    */
   private final AtomicLongArray applied = new AtomicLongArray(APPLIED_KNOWN);
 

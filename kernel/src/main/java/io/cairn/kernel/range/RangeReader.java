@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes one range request on one state of the index.
  *
- * <p>etcd reads everything and then filters, sorts and limits. Here this is done on the columns of
- * the index; records are fetched last, and only those that are returned. Requests in key order
- * without filters stop at the limit, and their count comes from the subtree counts.
+ * <p>etcd reads everything and then filters, sorts and limits. This class filters, sorts and limits
+ * on the columns of the index, and then fetches only the records that it returns. Requests in key
+ * order without filters stop at the limit, and their count comes from the subtree counts.
  *
  * <p>Three quirks of etcd are kept. A request with a limit and sort order NONE, but a target other
  * than the key, sorts only the first keys in key order. Keys-only responses come from the index and
@@ -40,7 +40,10 @@ public final class RangeReader {
   /** The bytes that a read may collect before it reports them to its source of records. */
   private static final int UNREPORTED_BYTES_MAX = 64 << 10;
 
-  /** The memory of a row that is collected for sorting, and of a key in its own array. */
+  /**
+   * The memory overhead, in bytes, of a row that is collected for sorting, and of a key that is
+   * copied into a separate array.
+   */
   private static final int ROW_BYTES = 48;
 
   private static final int KEY_BYTES = 80;
@@ -102,8 +105,8 @@ public final class RangeReader {
   }
 
   /**
-   * Reads a part of a range in key order without filters: up to the limit, and whether more keys
-   * follow. Does not count.
+   * Reads a part of a range up to the limit, in key order and without filters. The result says
+   * whether more keys follow, but does not count the keys of the range.
    *
    * @return null if {@code source} gave up
    */
@@ -122,7 +125,8 @@ public final class RangeReader {
 
   /**
    * Reads the first keys of a range in key order without filters: up to the limit or until they
-   * have {@code bytesMin} bytes. Does not count, nor check whether more keys follow.
+   * have {@code bytesMin} bytes. It neither counts the keys of the range nor checks whether more
+   * keys follow.
    *
    * @return null if {@code source} gave up
    */
@@ -239,7 +243,10 @@ public final class RangeReader {
     return new RangeResult(header, kvs, more, count());
   }
 
-  /** Reports memory that is not taken by records; returns false if the source refuses it. */
+  /**
+   * Reports to the source the memory that the read uses for keys and rows. Returns false if the
+   * source refuses that memory.
+   */
   private boolean gather(RecordSource source, long bytes) {
     unreportedBytes += bytes;
     if (unreportedBytes < UNREPORTED_BYTES_MAX) {
@@ -306,7 +313,7 @@ public final class RangeReader {
     private final int[] subs;
     private final @Nullable Bytes[] records;
 
-    /** Pending records may be omitted once this many bytes are collected. */
+    /** Once this many bytes are collected, the remaining pending records need not be fetched. */
     private long bytesMin = Long.MAX_VALUE;
 
     private int pending;

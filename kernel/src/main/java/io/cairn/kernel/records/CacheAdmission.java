@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether records that came from the engine are worth more memory. They are worth it if the
- * same records are read repeatedly; a scan that reads each record once should take no memory.
+ * Decides whether records that came from the engine are worth caching in additional memory. They
+ * are worth caching if the same records are read repeatedly; a scan that reads each record once
+ * should take no memory.
  *
  * <p>A sample of the records is remembered, about one in 256 KiB, chosen by revision so that a
  * record is in the sample either always or never. Each sampled record that is read again earns

@@ -9,8 +9,8 @@ import java.nio.ByteOrder;
 
 /**
  * One MiB outside the heap that holds records of a {@link CacheShard}, back to back. A record has
- * its main revision (8 bytes), its sub revision (4), its length and a bit that says whether it was
- * read (4), then its bytes, padded to a multiple of eight.
+ * its main revision (8 bytes), its sub revision (4), its length and a read flag (4 together), then
+ * its bytes, padded to a multiple of eight.
  *
  * <p><b>Threads.</b> Used under the lock of its shard.
  */
@@ -37,17 +37,20 @@ final class CacheSegment implements AutoCloseable {
     return (HEADER + length + Long.BYTES - 1) & -Long.BYTES;
   }
 
-  /** The number of the segment that contains the record at {@code place}. */
+  /** The number of the segment that contains the record with the address {@code place}. */
   static int numberOf(int place) {
     return place >>> OFFSET_BITS;
   }
 
-  /** The offset of a place in its segment. */
+  /** The offset within its segment of the record with the address {@code place}. */
   static int offsetOf(int place) {
     return (place & ((1 << OFFSET_BITS) - 1)) << ALIGNMENT_BITS;
   }
 
-  /** The place of the record at an offset: 32 bits that are unique in the shard, and not 0. */
+  /**
+   * The address (place) of the record at an offset. It has 32 bits, is unique in the shard, and is
+   * never 0.
+   */
   int place(int at) {
     return number << OFFSET_BITS | at >>> ALIGNMENT_BITS;
   }
@@ -96,7 +99,10 @@ final class CacheSegment implements AutoCloseable {
     return (bytes.getInt(at + AT_LENGTH) & WAS_READ) != 0;
   }
 
-  /** A copy of the record, which is marked as read. Readers that race write the same mark. */
+  /**
+   * Returns a copy of the record, and marks the record as read. Concurrent readers do not conflict,
+   * because they write the same mark.
+   */
   Bytes read(int at) {
     int length = lengthAt(at);
     if (!wasRead(at)) {
@@ -107,7 +113,7 @@ final class CacheSegment implements AutoCloseable {
     return Bytes.of(record);
   }
 
-  /** Appends a record, and returns its place. */
+  /** Appends a record, and returns its address in the shard. */
   int append(long main, int sub, Bytes record, long nowNanos) {
     int at = reserve(sizeOf(record.length()), nowNanos);
     bytes.putLong(at, main);

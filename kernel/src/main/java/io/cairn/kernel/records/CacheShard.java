@@ -37,7 +37,10 @@ final class CacheShard implements AutoCloseable {
 
   private long limitBytes;
 
-  /** The time of the last call of {@link #tidy}, which is precise enough for ages of minutes. */
+  /**
+   * The time of the last call of {@link #tidy}. It serves as the current time, and is precise
+   * enough because segment ages are measured in minutes.
+   */
   private long nowNanos;
 
   // Written under the lock, read without it.
@@ -73,9 +76,9 @@ final class CacheShard implements AutoCloseable {
   }
 
   /**
-   * Copies a record into the shard if there is room for it.
+   * Copies a record into the shard if there is space for it.
    *
-   * @param mayEvict whether one segment may be swept to make room
+   * @param mayEvict whether one segment may be swept to free space
    */
   void insert(long main, int sub, Bytes record, boolean mayEvict) {
     long stamp = lock.writeLock();
@@ -127,7 +130,7 @@ final class CacheShard implements AutoCloseable {
     }
   }
 
-  /** The place of a record; 0 if it is not here. */
+  /** The address of a record in the shard; 0 if the record is not cached. */
   private int placeOf(long main, int sub) {
     ShardTable slots = table;
     if (slots == null) {
@@ -173,7 +176,10 @@ final class CacheShard implements AutoCloseable {
     return !queue.isEmpty() && queue.getLast().hasRoom(size);
   }
 
-  /** Grows to these numbers of segments and slots; false if no segment is ready. */
+  /**
+   * Grows the shard to the given numbers of segments and table slots. Returns false if no spare
+   * segment is available.
+   */
   private boolean grow(int segments, int slots) {
     if (segments > queue.size()) {
       CacheSegment segment = supply.poll();

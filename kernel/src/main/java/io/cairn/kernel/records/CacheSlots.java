@@ -12,7 +12,7 @@ import java.lang.invoke.VarHandle;
  *
  * <p>An entry is one word: a mark and 15 bits of the hash, the number of a chunk (24 bits), the
  * offset in it (24 bits). 0 means empty. Entries are never removed: one that points to a dropped
- * chunk is skipped, and overwritten when a new entry needs its place. One writer at a time; readers
+ * chunk is skipped, and overwritten when a new entry needs its slot. One writer at a time; readers
  * read words.
  *
  * <p>Eight consecutive revisions have their home slots in one CPU cache line, and probing goes from
@@ -61,7 +61,8 @@ final class CacheSlots {
     long h = (main >>> LINE_BITS) * 0x9e37_79b9_7f4a_7c15L + sub * 0xc2b2_ae3d_27d4_eb4fL;
     h = (h ^ (h >>> 32)) * 0xd6e8_feb8_6659_fd93L;
     h ^= h >>> 32;
-    // Rotate, so that a pattern of every eighth revision does not crowd the same word of all lines.
+    // Rotate the position within the cache line. Otherwise revisions that are eight apart would all
+    // use the same word of their lines.
     return (h & ~IN_LINE) | ((h + main) & IN_LINE);
   }
 
@@ -82,7 +83,7 @@ final class CacheSlots {
     return (long) WORD.getAcquire(words, (long) i * Long.BYTES);
   }
 
-  /** Whether the entry has the hash's bits. */
+  /** Whether the hash bits in the entry match {@code hash}. */
   static boolean mayBe(long entry, long hash) {
     return (entry & HASH_BITS) == (MARK | (hash & HASH_BITS));
   }
@@ -114,8 +115,8 @@ final class CacheSlots {
   }
 
   void clear() {
-    // Clear in pieces: a garbage collection cannot begin during a fill, and all threads wait for
-    // it.
+    // Clear the table in pieces. A garbage collection cannot begin during a fill, so one large fill
+    // would stall all threads.
     for (long at = 0; at < words.byteSize(); at += CLEARED_BYTES) {
       words.asSlice(at, Math.min(CLEARED_BYTES, words.byteSize() - at)).fill((byte) 0);
     }

@@ -24,7 +24,10 @@ final class ChunkSize {
 
   private ChunkSize() {}
 
-  /** The usual length, or less where several chunks would not fit into {@code budgetBytes}. */
+  /**
+   * Returns the default chunk length, or a smaller length if several default chunks would not fit
+   * into {@code budgetBytes}.
+   */
   static int within(long budgetBytes) {
     int length = Math.clamp(budgetBytes / 4, Scale.bytes(LEAST), USUAL);
     // An array larger than half a heap region occupies a whole region.
@@ -32,12 +35,13 @@ final class ChunkSize {
   }
 
   /**
-   * The chunk length for a record of {@code bytes} bytes that is larger than its owner's usual
-   * chunk.
+   * The chunk length for a record of {@code bytes} bytes that does not fit into the caller's normal
+   * chunks.
    */
   static int forLarge(int bytes) {
     if (bytes <= USUAL) {
-      return bytes; // The owner's chunks are smaller than a region.
+      // This case occurs only if the caller's normal chunks are smaller than a region.
+      return bytes;
     }
     long regions = ((long) bytes + HEADER + REGION - 1) / REGION;
     return (int) Math.min(regions * REGION - HEADER, Integer.MAX_VALUE - HEADER);

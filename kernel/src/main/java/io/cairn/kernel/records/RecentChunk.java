@@ -58,8 +58,8 @@ final class RecentChunk {
 
   /**
    * Drops the reference to the array, which then lives only as long as views and slices use it.
-   * This object may be in the old generation, where it would keep the array alive until the next
-   * marking.
+   * This object may be in the old generation, where it would keep the array alive until the garbage
+   * collector's next marking cycle.
    */
   void release() {
     data = RELEASED;

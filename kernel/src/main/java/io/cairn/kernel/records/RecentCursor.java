@@ -34,7 +34,7 @@ public final class RecentCursor {
     if (number < 0) {
       return;
     }
-    // The revision of a record is found by bisecting the chunk's revisions.
+    // Find the record's revision by binary search over the chunk's revisions.
     long low = c.firstMain;
     long high = view.lastMainOf(chunk);
     while (low < high) {
@@ -105,7 +105,10 @@ public final class RecentCursor {
     return view.stored(chunk, number);
   }
 
-  /** The key-value of the record's event: a deletion has its modification revision too. */
+  /**
+   * The key-value of the record's event. For a deletion it contains the key and the modification
+   * revision.
+   */
   public Bytes eventKeyValue() {
     return view.eventKv(chunk, number);
   }

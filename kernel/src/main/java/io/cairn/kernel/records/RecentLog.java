@@ -15,8 +15,8 @@ import java.util.Arrays;
  *
  * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
  * that any range of the log is a run of events that a transport can copy unchanged. The stored
- * record is a slice of the event: the whole key-value for a put, and only its first field for a
- * deletion, because the event's key-value has the modification revision after the key.
+ * record is a slice of the event. For a put it is the whole key-value. For a deletion it is only
+ * the first field, the key, without the modification revision that follows in the event.
  *
  * <p>Records are stored back to back in arrays of about 2 MiB ({@link ChunkSize}; a larger record
  * gets a larger array). Arrays are dropped, oldest first, when the log exceeds its budget and they
@@ -39,8 +39,8 @@ public final class RecentLog {
   private int lastSub = Integer.MAX_VALUE - 1;
 
   /**
-   * Written by the lane that commits to the engine, one at a time; read by the apply lane, which
-   * drops the records before it.
+   * Written by whichever lane commits to the engine; commits are serialized. Read by the apply
+   * lane, which may drop the records before this position.
    */
   private volatile long flushedPosition;
 
@@ -65,7 +65,9 @@ public final class RecentLog {
     this.published = new RecentView(chunks, revision, -1, 0);
   }
 
-  /** Appends a put and returns its stored record. Revisions and subs must be consecutive. */
+  /**
+   * Appends a put and returns its stored record. Revisions and sub revisions must be consecutive.
+   */
   public Bytes appendPut(
       Bytes key, long createRevision, long main, int sub, long version, Bytes value, long lease) {
     int kvLength = KeyValueFormat.size(key, createRevision, main, version, value, lease);
@@ -160,8 +162,8 @@ public final class RecentLog {
   }
 
   /**
-   * Drops old flushed arrays beyond the budget before the entry that writes them has ended. All
-   * records of its revision must be flushed before they are published.
+   * Drops old flushed arrays beyond the budget while an entry is still being applied. All records
+   * of that entry's revision must be flushed before they are published.
    */
   public void dropUnpublished() {
     drop(false);

@@ -21,7 +21,8 @@ public final class RecentView {
 
   /**
    * The arrays of the chunks. Each view has its own list, because a shared list would be promoted
-   * to the old generation and keep dropped arrays alive until the next marking.
+   * to the old generation and keep dropped arrays alive until the garbage collector's next marking
+   * cycle.
    */
   private final byte[][] arrays;
 
@@ -138,8 +139,8 @@ public final class RecentView {
   }
 
   /**
-   * Returns the position that the record (main, sub) would have in the chunk, which may be beyond
-   * the end.
+   * Returns the record number that (main, sub) would have in chunk {@code c}. The number may be
+   * beyond the chunk's last record.
    */
   private long numberOf(int c, long main, int sub) {
     RecentChunk chunk = chunks[c];

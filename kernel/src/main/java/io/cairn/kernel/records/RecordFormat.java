@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  */
 public final class RecordFormat {
 
-  /** The bytes that sealing adds. */
+  /** The number of bytes that {@code seal} adds to the content. */
   public static final int CHECKSUM = 4;
 
   private static final VarHandle INT =

@@ -9,8 +9,9 @@ import java.nio.ByteOrder;
  * The offsets of records and revisions, stored at the end of a {@link RecentChunk}'s array.
  *
  * <p>Records fill the array from its start, and their rows from its end. Row n describes record n.
- * It also holds the first record of the chunk's n-th revision, which works because every revision
- * has at least one record. Separate arrays would add much work for the garbage collector.
+ * It also holds the number of the first record of the chunk's n-th revision. There are enough rows
+ * for that, because every revision has at least one record. Separate arrays would add much work for
+ * the garbage collector.
  */
 final class RecordTable {
   /**
@@ -22,7 +23,7 @@ final class RecordTable {
   private static final int AT_FIRST = 4;
   private static final int AT_MARKS = 8;
 
-  // The marks byte holds two flags, and the length of the frame before the key-value.
+  // The marks byte holds two flags, and the number of frame bytes that precede the key-value.
   private static final int TOMBSTONE = 0x40;
   private static final int CREATION = 0x80;
   private static final int HEADER_MASK = 0x3f;
@@ -39,12 +40,18 @@ final class RecordTable {
         (byte) (header | (tombstone ? TOMBSTONE : 0) | (creation ? CREATION : 0));
   }
 
-  /** Registers record {@code n} as the first of a revision, counted from the chunk's first one. */
+  /**
+   * Registers record {@code n} as the first record of a revision. The revision is counted from the
+   * chunk's first revision.
+   */
   static void setFirst(byte[] data, int revision, int n) {
     INT.set(data, row(data, revision) + AT_FIRST, n);
   }
 
-  /** The number of the first record of a revision, counted from the chunk's first one. */
+  /**
+   * The number of the first record of a revision. The revision is counted from the chunk's first
+   * revision.
+   */
   static int first(byte[] data, int revision) {
     return (int) INT.get(data, row(data, revision) + AT_FIRST);
   }
@@ -65,7 +72,10 @@ final class RecordTable {
     return (marks(data, n) & CREATION) != 0;
   }
 
-  /** The first of {@code count} records that begins at or after {@code offset}, or the count. */
+  /**
+   * The number of the first record that begins at or after {@code offset}; {@code count} if none of
+   * the {@code count} records does.
+   */
   static int numberAt(byte[] data, int offset, int count) {
     int low = 0;
     int high = count;

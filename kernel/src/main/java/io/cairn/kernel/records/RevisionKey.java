@@ -8,11 +8,12 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The key under which a record is stored, byte for byte etcd's: main revision (8 bytes, big
- * endian), an underscore, sub revision (8 bytes), and for a tombstone the letter {@code t}.
+ * The key under which a record is stored. It has the same format as in etcd: main revision (8
+ * bytes, big endian), an underscore, sub revision (8 bytes), and for a tombstone the letter {@code
+ * t}.
  *
- * <p>Hashes are computed over these bytes, so members of different engines, and etcd, agree. In
- * byte order they are in revision order.
+ * <p>Hashes are computed over these bytes, so they are the same for all engines and for etcd.
+ * Sorting the keys by their bytes sorts them by revision.
  *
  * @param main the revision
  * @param sub the position of the change within its revision
@@ -50,7 +51,10 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
     return Bytes.of(key);
   }
 
-  /** The smallest key of a revision; as the end of a range it excludes the revision. */
+  /**
+   * The smallest key of a revision. Used as the exclusive end of a range, it excludes the whole
+   * revision.
+   */
   public static Bytes firstOf(long main) {
     return encode(main, 0, false);
   }

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * outside the heap that the machine can spare.
  *
  * <p>It is empty until reads repeat ({@link CacheAdmission}), and writes never fill it. While the
- * cache holds records or is offered some, a lane queries the limit once a second and releases the
- * memory above it. The lane also evicts records that have not been read for five to ten minutes, so
- * the cache is as large as the data in use, and holds compacted records for ten minutes at most.
+ * cache holds records or is offered records, a lane queries the memory limit once a second and
+ * releases the memory above it. The lane also evicts records that have not been read for five to
+ * ten minutes, so the cache is as large as the data in use, and holds compacted records for ten
+ * minutes at most.
  *
  * <p><b>Ownership.</b> Readers get copies. {@link #close} must follow the last use.
  */
@@ -58,7 +59,7 @@ public final class SecondaryCache implements AutoCloseable {
   // Whether a tick is scheduled or running; the thread that sets it schedules one.
   private final AtomicBoolean isTicking = new AtomicBoolean();
 
-  // Written by the lane; 0 while it does not tick.
+  // Written by the lane; 0 while the periodic check of the limit is not running.
   private volatile long limitBytes;
 
   // Set by readers and cleared by the lane: whether a record was admitted since the last tick.
@@ -127,7 +128,7 @@ public final class SecondaryCache implements AutoCloseable {
     long bytes = bytes();
     boolean isInUse = isWanted || bytes > 0;
     isWanted = false;
-    // The supply's spare segments count in addition to the segments of full shards.
+    // Subtract the supply's spare segments, because they take memory in addition to the shards.
     limitBytes =
         isInUse
             ? Math.clamp(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On a virtual machine, allocating a segment can take as much processor time as thousands of
  * reads from the engine. So the lane pauses for twice as long as the allocation took, and the cache
- * grows more slowly where memory is slow.
+ * grows more slowly on machines where allocation is slow.
  */
 @ThreadSafe
 final class SegmentSupply implements AutoCloseable {
@@ -48,7 +48,7 @@ final class SegmentSupply implements AutoCloseable {
     this.time = time;
   }
 
-  /** An empty segment, which the caller closes; null if none is ready yet. */
+  /** Takes an empty segment, which the caller must close. Returns null if none is ready yet. */
   @Nullable CacheSegment poll() {
     CacheSegment segment = ready.poll();
     isWanted = true;

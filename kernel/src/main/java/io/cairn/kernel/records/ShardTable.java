@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 /**
  * The table of a {@link CacheShard}: open addressing with linear probing, outside the heap.
  *
- * <p>An entry has 32 bits of {@link CacheSlots#hash} and the place of a record, which is never 0.
+ * <p>An entry has 32 bits of {@link CacheSlots#hash} and the address of a record, which is never 0.
  * So a table can be resized without reading any record. As in {@link CacheSlots}, probing goes from
  * one CPU cache line to the same word of the next.
  *
@@ -53,7 +53,7 @@ final class ShardTable implements AutoCloseable {
     return entries >= slots() / 4 * 3;
   }
 
-  /** Whether a table of half the size would be far from crowded. */
+  /** Whether the entries would fit into a table of half the size with ample free slots. */
   boolean isSparse() {
     return slots() > SLOTS_MIN && entries < slots() / 8;
   }
@@ -89,7 +89,7 @@ final class ShardTable implements AutoCloseable {
     entries++;
   }
 
-  /** Changes the place of a record that is in the table. */
+  /** Changes the address of a record that is in the table. */
   void move(int hash, int from, int to) {
     set(slotOf(hash, from), entry(hash, to));
   }

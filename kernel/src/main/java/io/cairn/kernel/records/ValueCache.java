@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The cache shrinks, down to an eighth of its budget, while other components need the heap
  * ({@link #yieldBytes}).
  *
- * <p>A table outside the heap maps a revision to its place ({@link CacheSlots}). Its entries are
- * single words, so readers see an old or a new one, never a mixture. Each record begins with its
- * revision, which readers compare before use. So entries of dropped arrays may stay: removing them
- * one by one would cost more than everything else here. New entries overwrite them, and a table
- * that becomes too full is rebuilt. A reader that races with a change may miss a cached record, and
- * then reads it from the engine.
+ * <p>A table outside the heap maps a revision to the location of its record ({@link CacheSlots}).
+ * Its entries are single words, so readers see an old or a new one, never a mixture. Each record
+ * begins with its revision, which readers compare before use. So entries of dropped arrays may
+ * stay: removing them one by one would cost more than everything else here. New entries overwrite
+ * them, and a table that becomes too full is rebuilt. A reader that races with a change may miss a
+ * cached record, and then reads it from the engine.
  *
  * <p><b>Threads.</b> {@link #find} takes no lock; the other methods take one, held while one record
  * is copied or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow
@@ -98,7 +98,7 @@ public final class ValueCache implements AutoCloseable {
   /** The budget, minus the part that is yielded to other uses. */
   private long limitBytes;
 
-  /** The bytes that were inserted for reads. */
+  /** The total bytes of the records that were inserted because a read had missed the cache. */
   private long demandBytes;
 
   private int oldest;
@@ -239,7 +239,7 @@ public final class ValueCache implements AutoCloseable {
     table.set(i, hash, chunk.number, at);
   }
 
-  /** Whether the chunk to which an entry leads has not been dropped. */
+  /** Whether the chunk that an entry points to has not been dropped. */
   private boolean isKept(long entry) {
     return ((CacheSlots.chunk(entry) - oldest) & CacheSlots.CHUNK_MASK) < chunks;
   }
@@ -263,8 +263,8 @@ public final class ValueCache implements AutoCloseable {
     RING.setRelease(ring, fresh.number & (ring.length - 1), fresh);
     chunks++;
     chunkBytesHeld += capacity;
-    // Carry over at most half a chunk of used records. Otherwise a cache whose records are all in
-    // use would never accept new ones.
+    // Carry over at most half a chunk of recently read records. Otherwise a cache whose records are
+    // all being read would never accept new ones.
     int room = Math.min(capacity - size, capacity / 2);
     for (Chunk chunk : dropped) {
       for (int at = 0; at < chunk.used; at += HEADER + lengthAt(chunk, at)) {
@@ -280,7 +280,8 @@ public final class ValueCache implements AutoCloseable {
 
   private boolean mayAdd(int capacity) {
     long bytes = chunkBytesHeld + capacity;
-    // Allow an eighth more than the demand, because records do not fill their arrays to the end.
+    // Let the cache grow an eighth beyond the bytes that reads have inserted, because records do
+    // not fill their arrays to the end.
     boolean isOfUse = bytes <= UNREAD_BYTES_MAX || chunkBytesHeld <= demandBytes + demandBytes / 8;
     return isOfUse && bytes + slots.bytes() <= limitBytes;
   }
@@ -338,7 +339,7 @@ public final class ValueCache implements AutoCloseable {
     return (int) INT.get(chunk.data, at + AT_LENGTH);
   }
 
-  /** The most that {@link #bytes} can be. */
+  /** The upper limit of {@link #bytes}. */
   public long budgetBytes() {
     return budgetBytes;
   }

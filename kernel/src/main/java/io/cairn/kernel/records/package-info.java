@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encoded records by revision: the recent log, the value cache, the secondary cache behind it, and
- * the format of records in the engine.
+ * Encoded records by revision: the recent log, the value cache, the secondary cache, and the format
+ * of records in the engine.
  *
  * <pre>{@code
  * // apply lane                                       // any thread
@@ -21,9 +21,9 @@
  *
  * <p>This package must never know the index, watchers, or the kind of engine.
  *
- * <p>Locks: {@link io.cairn.kernel.records.ValueCache} takes one to insert, held while one record
- * is copied or the records of one array are visited; nothing else is locked meanwhile. This also
- * holds for each shard of the {@link io.cairn.kernel.records.SecondaryCache}.
+ * <p>Locks: {@link io.cairn.kernel.records.ValueCache} takes a lock to insert. The lock is held
+ * while one record is copied or the records of one array are visited; nothing else is locked
+ * meanwhile. This also holds for each shard of the {@link io.cairn.kernel.records.SecondaryCache}.
  *
  * <p>Start reading at {@link io.cairn.kernel.records.RecentLog}.
  */

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Replaces a damaged engine of a member whose log is intact. Each step is durable, and a start
- * continues after the last one.
+ * Replaces a damaged engine of a member whose log is intact. Each step is durable, and after a
+ * restart the rebuild continues with the next step.
  *
  * <ol>
  *   <li>{@link #request} marks the engine, and the member stops.
@@ -94,7 +94,8 @@ public final class EngineRebuild {
       return false;
     }
     if (isPending()) {
-      repairs.abandon(); // The replacement is damaged too, which counts as another repair.
+      // The replacement engine is damaged too, so rebuilding it counts as another repair.
+      repairs.abandon();
     }
     marks.mark(String.valueOf(damage.getMessage()));
     return true;
@@ -136,7 +137,7 @@ public final class EngineRebuild {
     return false;
   }
 
-  /** A fetch in progress. The member must stop when it has ended. */
+  /** A snapshot download in progress. The member must stop when the download has ended. */
   public static final class Fetch {
     private final Consensus consensus;
     private final ReplacementEngine replacement;
@@ -193,8 +194,8 @@ public final class EngineRebuild {
   }
 
   /**
-   * Ends a pending rebuild, and clears the alarm that its cause has raised. Call it when the member
-   * is up to date.
+   * Ends a pending rebuild, and clears any alarm that the damage has raised. Call it when the
+   * member is up to date.
    */
   public synchronized void finish(MaintenanceService maintenance, long memberId)
       throws IOException {

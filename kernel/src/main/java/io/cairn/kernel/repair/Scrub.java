@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Reads the whole engine in the background, so that damage is found before a client needs the data.
- * It verifies the checksum of every record; the engine verifies what it can by itself.
+ * It verifies the checksum of every record; the engine also runs its own checks as it reads.
  *
  * <p>Each slice has its own view, so the engine can free space during a pass. The pause after a
  * slice is {@link #PAUSE_FACTOR} times the duration of the slice. The scrub therefore takes at most
@@ -54,7 +54,8 @@ public final class Scrub implements MetricSource {
   private final LongAdder bytes = new LongAdder();
 
   /**
-   * Creates a scrub that begins a pass every {@code periodNanos}, or when the last one has ended.
+   * Creates a scrub that begins a pass every {@code periodNanos}, or as soon as the previous pass
+   * ends if that takes longer.
    */
   public Scrub(ServiceContext context, FlushedEngine flushed, long periodNanos) {
     this.context = context;
@@ -124,7 +125,8 @@ public final class Scrub implements MetricSource {
   private void readSlice(StorageView view) {
     Table current = Tables.ALL.get(table);
     boolean isHistory = current.equals(Tables.REVISIONS);
-    // A pass must end although clients keep writing.
+    // Stop at the revision at which the pass began, so that the pass ends even if clients keep
+    // writing.
     Bytes end = isHistory ? RevisionKey.firstOf(passRevision + 1) : Bytes.EMPTY;
     long read = 0;
     try (Cursor rows = view.scan(current, successor(last), end)) {

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Finds and reads a state in a timeline.
  *
  * <p>A damaged object is bypassed if an older base or an overlapping delta allows that. Otherwise
- * the reader names the object, and the last revision before the target that it has actually read.
- * It never returns a state other than the requested state.
+ * the reader's error names the damaged object and the last revision that could be read. It never
+ * returns a state other than the requested state.
  *
  * <p><b>Blocking.</b> Methods block on the object store. <b>Failure.</b> {@link ArchiveException}
  * if the archive lacks the state; other {@link IOException}s if the store cannot be reached.
@@ -49,7 +49,7 @@ public final class ArchiveReader {
     void at(long bytes, long totalBytes);
   }
 
-  /** Reads what it needs from one or more passes over a chain. */
+  /** Computes a result from one or more passes over a chain. */
   @FunctionalInterface
   private interface Reading<T> {
     T read(Supplier<Replay> passes) throws IOException;
@@ -190,8 +190,8 @@ public final class ArchiveReader {
     if (before != null && before.to().index() >= delta.from().index()) {
       return before.to();
     }
-    // The delta that ends at this point has expired or is missing. A base that ends here may still
-    // give the point's time.
+    // The delta that ends where this delta begins has expired or is missing. A base that ends at
+    // the same point may still supply that point's time.
     boolean reachedEarlier =
         listed.segments().stream()
             .anyMatch(other -> other.to().equals(delta.from()) && other.millis() <= millis);
@@ -302,7 +302,7 @@ public final class ArchiveReader {
                     .formatted(end.revision())));
   }
 
-  /** Records the delta that {@code delta} continues as missing, if it is not listed. */
+  /** Records the predecessor of {@code delta} as missing if the listing does not contain it. */
   private void findMissingBefore(Segment delta) throws IOException {
     try {
       if (ItemStream.first(timeline, delta.objectName(0)) instanceof Item.Previous(String name)

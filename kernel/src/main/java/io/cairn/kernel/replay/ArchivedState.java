@@ -86,7 +86,7 @@ public final class ArchivedState implements AutoCloseable {
     return checked.compactRevision();
   }
 
-  /** The time at which the cluster was in this state, to a tenth of a second. */
+  /** The time at which the cluster was in this state, accurate to a tenth of a second. */
   public long millis() {
     return checked.millis();
   }

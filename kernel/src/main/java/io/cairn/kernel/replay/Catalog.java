@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The listing of a timeline, and what can be restored according to the names in it. */
+/**
+ * The listing of a timeline. It tells from the object names alone which revisions can be restored.
+ */
 public final class Catalog {
   /**
    * Consecutive revisions that can be restored.
@@ -72,8 +74,8 @@ public final class Catalog {
         Range range = new Range(revision, segment.millis(), revision, segment.millis());
         long covered =
             segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
-        // A delta of changes can restore each of its revisions, from the first point in it that is
-        // reachable.
+        // A delta of changes can restore all its revisions from its first reachable point on, so
+        // merge it with the ranges that it overlaps or adjoins.
         while (!ranges.isEmpty()
             && ranges.getLast().lastRevision() + 1
                 >= Math.min(covered + 1, range.firstRevision())) {

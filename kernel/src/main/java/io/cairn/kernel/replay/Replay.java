@@ -48,7 +48,7 @@ final class Replay {
 
   private boolean ended;
 
-  /** The point at which the current delta was entered. The delta may begin earlier. */
+  /** The point from which the current delta is replayed. The delta itself may begin earlier. */
   private Point entered;
 
   private RevisionKey at = new RevisionKey(0, 0, false);
@@ -97,7 +97,7 @@ final class Replay {
     return revision;
   }
 
-  /** The time at which the cluster was at the revision, to a tenth of a second. */
+  /** The time at which the cluster was at the revision, accurate to a tenth of a second. */
   long millis() {
     return millis;
   }
@@ -226,8 +226,8 @@ final class Replay {
   }
 
   /**
-   * Ends the pass before the item {@code next}, which supplies the time if the last records had
-   * none.
+   * Ends the pass before the item {@code next}. If the last records had no timestamp, the time of
+   * {@code next} is used.
    */
   private void end(Item.Reached next) {
     require(revision == chain.end().revision(), "its records do not end at its revision");

@@ -17,12 +17,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies callers and checks their permissions. Does nothing while access control is off. */
+/**
+ * Identifies callers and checks their permissions. Does nothing while authentication is disabled.
+ */
 @ThreadSafe
 public final class Callers {
   /**
-   * The identity of the member itself. User root always exists while access control is on, and this
-   * credential never becomes outdated.
+   * The identity of the member itself. User root always exists while authentication is enabled, and
+   * this credential never becomes outdated.
    */
   private static final Identity SELF = new Identity("root", Long.MAX_VALUE);
 
@@ -30,13 +32,17 @@ public final class Callers {
   private final Authenticator authenticator;
   private final Supplier<CompletableFuture<?>> rolesKnown;
 
-  /** Uses {@code authenticator} while {@code access} is on. */
+  /**
+   * Creates an instance that identifies callers with {@code authenticator} while authentication is
+   * enabled.
+   */
   public Callers(AccessControl access, Authenticator authenticator) {
     this(access, authenticator, () -> CompletableFuture.completedFuture(null));
   }
 
   /**
-   * Asks {@code authenticator} while {@code access} is on.
+   * Creates an instance that identifies callers with {@code authenticator} while authentication is
+   * enabled.
    *
    * @param rolesKnown completes when every member knows that credentials may grant roles
    */
@@ -54,9 +60,11 @@ public final class Callers {
     return access.view();
   }
 
-  /** Runs an action with the identity of {@code caller}; at once while access control is off. */
-  @SuppressWarnings(
-      "ReferenceEquality") // Compared by identity, because another caller may have equal content.
+  /**
+   * Runs an action with the identity of {@code caller}. While authentication is disabled, the
+   * action runs immediately.
+   */
+  @SuppressWarnings("ReferenceEquality") // Identity matters: another caller may have equal content.
   public <R> CompletableFuture<R> identify(
       Caller caller, Function<Identity, CompletableFuture<R>> action) {
     AccessView view = access.view();
@@ -112,7 +120,7 @@ public final class Callers {
    * @param rejection why the request is refused, or null
    */
   @SuppressWarnings(
-      "ReferenceEquality") // Views are immutable, so the same one gives the same result.
+      "ReferenceEquality") // Views are immutable: an unchanged view needs no second check.
   public <R> CompletableFuture<R> read(
       Caller caller, Rejection rejection, Function<Identity, CompletableFuture<R>> read) {
     return identify(

@@ -18,7 +18,7 @@ import io.cairn.spi.store.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Proposes to a consensus engine. */
+/** Proposes commands to a consensus engine. */
 @ThreadSafe
 public final class ConsensusProposer implements Proposer {
   /** etcd's limit on the number of committed entries that are not yet applied. */
@@ -99,7 +99,7 @@ public final class ConsensusProposer implements Proposer {
    * A copy of the command that uses slices of the payload, so that the client's message can be
    * freed.
    */
-  @SuppressWarnings("unchecked") // Decoding returns the type that was encoded.
+  @SuppressWarnings("unchecked") // The cast is safe: decoding returns the encoded type.
   private static <R> Command<R> decoded(Bytes payload) {
     return (Command<R>) CommandCodec.decode(payload).command();
   }

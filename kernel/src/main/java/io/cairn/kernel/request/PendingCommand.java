@@ -45,7 +45,7 @@ public final class PendingCommand<R> extends PendingResult<R> {
 
   /**
    * Counts the proposal as a success, as etcd does, even if the state machine refused the command.
-   * Alerts depend on the metric.
+   * Operators' alerts rely on this meaning of the metric.
    */
   @Override
   void applied() {

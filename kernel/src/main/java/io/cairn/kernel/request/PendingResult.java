@@ -79,8 +79,8 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     return switch (reason) {
       case OVERLOADED -> new Reason.TooManyRequests();
       case CHANGE_REFUSED, DROPPED -> new Reason.ProposalDropped();
-      // The proposal certainly had no effect, but etcd has no better error code than a timeout for
-      // a lost leader.
+      // The proposal certainly had no effect. It is still reported as a timeout, because etcd has
+      // no better error code for a lost leader.
       case REPLACED -> new Reason.TimedOut(Reason.TimedOut.Cause.LEADER_FAILURE);
       case NO_LEADER -> new Reason.DeadlineExceeded();
       case STOPPED -> new Reason.Stopped();

@@ -53,7 +53,7 @@ public final class Permissions {
         Reason success = rejectionFor(access, identity, txn.success());
         yield success != null ? success : rejectionFor(access, identity, txn.failure());
       }
-      // Refused before permissions are checked.
+      // A missing operation is refused before permissions are checked.
       case Operation.Missing _ -> null;
     };
   }

@@ -48,8 +48,8 @@ public interface Proposer {
   }
 
   /**
-   * Proposes a command without a user: an internal command, or any command while access control is
-   * off.
+   * Proposes a command without a user: an internal command, or any command while authentication is
+   * disabled.
    */
   default <R> CompletableFuture<R> propose(Command<R> command) {
     return propose(command, Identity.ANONYMOUS);

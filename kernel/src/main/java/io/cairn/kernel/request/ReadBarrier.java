@@ -42,8 +42,8 @@ public final class ReadBarrier {
   }
 
   /**
-   * Waits for a state for a linearizable read of the member itself. Completes on the apply lane or
-   * a lane of consensus.
+   * Waits for a state for a linearizable read that the member itself makes. Completes on the apply
+   * lane or a lane of consensus.
    */
   public CompletableFuture<State> pass() {
     return pass(Caller.Call.ENDLESS);
@@ -68,8 +68,8 @@ public final class ReadBarrier {
             StoreException refusal = new StoreException(reasonOf(failure));
             executor.execute(() -> passed.completeExceptionally(refusal));
           } else {
-            // The call's reservations, such as the memory of a large request, are released when
-            // this completes.
+            // Complete the future even if the call has ended, because completion releases the
+            // call's reservations, such as the memory of a large request.
             statePublisher.whenApplied(
                 index,
                 call::ended,

@@ -22,7 +22,10 @@ public final class StoreFutures {
     return CompletableFuture.failedFuture(new StoreException(reason));
   }
 
-  /** The result of {@code next} for the stage's result; if the stage fails, its failure. */
+  /**
+   * Applies {@code next} to the stage's result and returns the outcome. If the stage fails, the
+   * returned future fails in the same way.
+   */
   public static <A, R> CompletableFuture<R> then(
       CompletionStage<A> stage, Function<A, CompletableFuture<R>> next) {
     CompletableFuture<R> future = new CompletableFuture<>();

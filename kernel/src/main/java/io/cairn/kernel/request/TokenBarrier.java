@@ -12,8 +12,8 @@ import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets clients use a token on every member right after it was issued: this member may not have
- * applied the entry that issued it yet.
+ * Lets clients use a token on every member right after it was issued. It waits if this member has
+ * not yet applied the entry that issued the token.
  */
 @ThreadSafe
 public final class TokenBarrier implements Authenticator {
@@ -39,7 +39,8 @@ public final class TokenBarrier implements Authenticator {
 
   @Override
   public CompletionStage<Identity> identify(Caller caller, AccessView view) {
-    // Do not wait for an index beyond the commit index, because such a token is forged.
+    // Wait for a read barrier, not for the token's index, because a forged token may name an index
+    // beyond the commit index.
     return authenticator.issuedAt(caller) <= statePublisher.state().appliedIndex()
         ? authenticator.identify(caller, view)
         : StoreFutures.then(

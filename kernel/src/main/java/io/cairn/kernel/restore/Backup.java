@@ -34,8 +34,8 @@ public final class Backup {
       List.of(ALARM, AUTH, ROLES, USERS, "cluster", KEY, LEASE, "members", "members_removed", META);
 
   /**
-   * The maximum number of entries in a small bucket. It is above the number of etcd's meta entries
-   * and of possible alarms.
+   * The maximum number of entries in a small bucket. It exceeds both the number of etcd's meta
+   * entries and the maximum number of alarms.
    */
   private static final int SMALL_MAX = 10_000;
 

@@ -11,8 +11,8 @@ import io.cairn.spi.store.StoreException;
 import java.io.IOException;
 
 /**
- * The hash over the history of keys in a backup: the response of a member with this content to
- * {@code HashKV}.
+ * The hash over the history of keys in a backup: the value that a member with this content would
+ * return for {@code HashKV}.
  *
  * @param hashRevision the revision up to which records are hashed
  * @param compactRevision the compact revision, -1 if there never was a compaction
@@ -48,7 +48,8 @@ public record BackupHash(int hash, long hashRevision, long compactRevision) {
     BucketEntries records = backup.database().entries(Backup.KEY);
     try (IndexView keys = index.view()) {
       while (records.next() && RevisionKey.parse(records.key()).main() <= revision) {
-        // The marker of a bumped revision belongs to no key. etcd always keeps and hashes it.
+        // The marker record that etcdutl writes for --bump-revision belongs to no key. etcd always
+        // keeps and hashes it.
         boolean everyRecord = compacted < 0 || records.value().isEmpty();
         hasher.add(records.key(), records.value(), everyRecord ? null : keys);
       }

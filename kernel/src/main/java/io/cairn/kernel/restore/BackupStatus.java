@@ -12,10 +12,10 @@ import java.util.zip.CRC32C;
  * The status of a backup, as etcd's tools report it.
  *
  * @param hash CRC-32C over the names, keys and values of all buckets
- * @param revision of the newest record, 0 without any
- * @param keys that exist at that revision
- * @param bytes of the database
- * @param version of etcd's storage; empty before 3.6
+ * @param revision the revision of the newest record, 0 if there is none
+ * @param keys the number of keys that exist at that revision
+ * @param bytes the size of the database
+ * @param version the version of etcd's storage; empty before 3.6
  */
 public record BackupStatus(int hash, long revision, long keys, long bytes, String version) {
 

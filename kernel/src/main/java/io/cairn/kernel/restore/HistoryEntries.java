@@ -14,8 +14,8 @@ import io.cairn.spi.store.KeyValueFormat;
 import java.io.IOException;
 
 /**
- * The records of a backup in revision order. Each record is checked: a member must have been able
- * to write it.
+ * The records of a backup in revision order. Each record is validated, and rejected if no member
+ * could have written it.
  *
  * <p>A record without content is the marker that etcdutl writes for {@code --bump-revision}: it
  * counts as a revision but has no key, so it is skipped.

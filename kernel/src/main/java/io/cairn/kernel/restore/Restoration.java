@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Converts a backup into the rows of an engine. It runs twice: the first pass checks everything and
  * writes nothing, the second one writes to an engine; the digests of both must agree.
  *
- * <p>It restores the history of keys with revisions, versions and leases, the leases, and the
- * alarms. The members are the founders of the new cluster.
+ * <p>It restores the leases, the alarms, and the history of keys, including each key's revisions,
+ * version and lease. The members are the founders of the new cluster.
  *
  * <p><b>Blocking.</b> As long as it takes to read and write everything. <b>Failure.</b> {@link
  * BackupException} for invalid content; {@link io.cairn.spi.storage.StorageException} from the
@@ -44,7 +44,9 @@ public final class Restoration {
   /** The term of the entries that add the founders. */
   public static final long TERM = 1;
 
-  /** The grant index of restored leases; leases granted by entries have later ones. */
+  /**
+   * The grant index of restored leases; leases that log entries grant later have higher indexes.
+   */
   private static final long GRANT_INDEX = 1;
 
   private static final int BATCH_ROWS = 10_000;
@@ -57,9 +59,9 @@ public final class Restoration {
    *
    * @param revision the store's revision
    * @param compactRevision the oldest readable revision, -1 for all
-   * @param rows of all tables
-   * @param bytes of their keys and values
-   * @param digest over all rows
+   * @param rows the number of rows in all tables
+   * @param bytes the size of their keys and values
+   * @param digest the digest over all rows
    */
   public record Content(long revision, long compactRevision, long rows, long bytes, Bytes digest) {}
 
@@ -148,7 +150,8 @@ public final class Restoration {
           source.history((key, record) ->
               put(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, record))));
       long compactRevision = source.compactRevision();
-      // Compaction may have removed the newest record.
+      // Compaction may have removed the newest record, but the store's revision is never below the
+      // compact revision.
       revision = Math.max(revision, compactRevision);
       if (bump > 0) {
         if (bump > HistoryEntries.REVISION_MAX - revision) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Restores a backup for the members of a new cluster: the meaning of the buckets of an etcd
- * database, and their rows in an engine.
+ * Restores a backup for the members of a new cluster. This package interprets the buckets of an
+ * etcd database and converts them to the rows of an engine.
  *
  * <p>A restored member is like one that has received a snapshot from another member. Its applied
  * index is that of the last entry that adds a founder, and its log begins after it, so members that

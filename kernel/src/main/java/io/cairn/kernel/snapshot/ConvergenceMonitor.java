@@ -4,7 +4,7 @@ package io.cairn.kernel.snapshot;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Determines whether a snapshot transfer is faster than the writes to the state.
+ * Determines whether a snapshot transfer sends records faster than clients write new ones.
  *
  * <p>A round sends the records that existed when it began; the next round sends those written
  * meanwhile. The transfer converges if a round is less than half as large as the previous round.

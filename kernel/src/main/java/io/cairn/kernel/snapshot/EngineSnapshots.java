@@ -52,7 +52,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
    * Manages the transfers of member {@code self}.
    *
    * @param committed the committed index that this member knows
-   * @param background removes the remains of incoming transfers that will not be resumed
+   * @param background removes the leftover data of incoming transfers that will not be resumed
    * @param whenDamaged receives the damage that sending finds in this member's state
    */
   public EngineSnapshots(
@@ -77,8 +77,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   }
 
   /**
-   * Looks for remains of a transfer from the member's previous run; to be called once consensus has
-   * recovered its log.
+   * Looks for leftover data of a transfer from the member's previous run; to be called once
+   * consensus has recovered its log.
    */
   public void start() {
     next.start();

@@ -44,12 +44,15 @@ final class IncomingSnapshot implements SnapshotSink {
   private StorageEngine engine;
   private ResumePoint progress;
 
-  /** The kind of the last part; the kinds of parts never decrease. */
+  /** The kind of the last part received. Parts arrive in ascending order of their kind. */
   private int stage;
 
   private long bytesSinceBarrier;
 
-  /** All survivors before this key have been compared. */
+  /**
+   * The receiver's records before this key have been compared with the sender's list of surviving
+   * records.
+   */
   private Bytes compared = Bytes.EMPTY;
 
   private boolean survivorsOpen;
@@ -65,7 +68,10 @@ final class IncomingSnapshot implements SnapshotSink {
 
   private boolean installed;
 
-  /** Continues in {@code engine}, whose content is that of {@code progress}. */
+  /**
+   * Continues a transfer into {@code engine}. The data already in the engine is described by {@code
+   * progress}.
+   */
   IncomingSnapshot(
       Destination transfers,
       Consumer<ReceivedState> installation,
@@ -144,7 +150,8 @@ final class IncomingSnapshot implements SnapshotSink {
     if (sent == null || received != null) {
       throw new IllegalStateException("the snapshot is incomplete, or was already completed");
     }
-    // A failure from here on would happen again with the same content.
+    // Discard the engine if a later step fails, because that step would fail again with the same
+    // content.
     remains = NextEngine.Remains.DISCARDED;
     requireSame(sent.numbers());
     ReceivedState built = builder().complete(sent);
@@ -242,7 +249,7 @@ final class IncomingSnapshot implements SnapshotSink {
     try {
       builder().readAhead(OutgoingSnapshot.keyAfter(progress.last()));
     } catch (RuntimeException unreadable) {
-      // The next attempt would fail in the same way.
+      // Discard the engine, because the next attempt would fail in the same way.
       remains = NextEngine.Remains.DISCARDED;
       throw unreadable;
     }

@@ -21,17 +21,18 @@ import org.jspecify.annotations.Nullable;
  *   <caption>States of the engine</caption>
  *   <tr><th>state</th><th>becomes</th><th>because</th></tr>
  *   <tr><td>nothing</td><td>in use</td><td>a transfer begins</td></tr>
- *   <tr><td>in use</td><td>remains</td><td>the transfer was interrupted; the next one resumes
+ *   <tr><td>in use</td><td>left over</td><td>the transfer was interrupted; the next one resumes
  * </td></tr>
- *   <tr><td>in use</td><td>nothing</td><td>the snapshot was installed, cannot be used, or has filled
+ *   <tr><td>in use</td><td>nothing</td><td>the snapshot was installed, cannot be used, or has
+ *   filled
  * the
  *       disk</td></tr>
- *   <tr><td>remains</td><td>in use</td><td>a transfer begins</td></tr>
- *   <tr><td>remains</td><td>nothing</td><td>a leader has brought the member up to date by log
+ *   <tr><td>left over</td><td>in use</td><td>a transfer begins</td></tr>
+ *   <tr><td>left over</td><td>nothing</td><td>a leader has brought the member up to date by log
  *       entries, so no transfer will follow</td></tr>
  * </table>
  *
- * <p>Remains can be as large as the state of the cluster, and are found again at the next start.
+ * <p>A leftover engine can be as large as the cluster's data, and is found again at the next start.
  */
 final class NextEngine {
   private static final long NONE = -1;
@@ -42,9 +43,9 @@ final class NextEngine {
   private static final int HEADROOM_PERCENT = 10;
 
   /**
-   * Each refusal reduces the required space by the fraction {@code 1 / SHRINKS_BY}, because the
-   * cluster's data may have shrunk. The leader asks once a second, so a new attempt follows within
-   * a quarter of an hour.
+   * Each time a transfer is refused for lack of disk space, the required space is reduced by the
+   * fraction {@code 1 / SHRINKS_BY}, because the cluster's data may have shrunk. The leader offers
+   * the snapshot once a second, so a transfer is accepted again within a quarter of an hour.
    */
   private static final int SHRINKS_BY = 10_000;
 
@@ -56,13 +57,13 @@ final class NextEngine {
 
   /**
    * The commit index at the start of the last interrupted transfer; {@link #NONE} if no such
-   * transfer has left data. A member that needs a snapshot commits no later entry. Written by the
-   * lanes that open and remove that data, and by the apply lane, which compares it with each
-   * published state.
+   * transfer has left data. A member that still needs a snapshot commits no later entry, so a later
+   * entry shows that the data is obsolete. Written by the lanes that open and remove that data, and
+   * by the apply lane, which compares it with each published state.
    */
   private final AtomicLong remainsSince = new AtomicLong(NONE);
 
-  // Guarded by this. The thread that sets `busy` owns the engine until it is cleared.
+  // Guarded by this. The thread that sets `busy` owns the engine until `busy` is cleared.
   private boolean busy;
   private @Nullable StorageEngine open;
   private long begunAt;
@@ -77,7 +78,7 @@ final class NextEngine {
    * The next engine of {@code home}.
    *
    * @param committed the committed index that this member knows
-   * @param lane removes remains, which may take long
+   * @param lane removes a leftover engine, which may take a long time
    */
   NextEngine(EngineHome home, long cluster, LongSupplier committed, Lane lane, EventLog log) {
     this.home = home;
@@ -103,8 +104,8 @@ final class NextEngine {
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
   /**
-   * Looks for remains of a transfer from the member's previous run; to be called once consensus has
-   * recovered its log.
+   * Looks for leftover data of a transfer from the member's previous run; to be called once
+   * consensus has recovered its log.
    */
   void start() {
     if (home.hasNext()) {
@@ -112,7 +113,7 @@ final class NextEngine {
     }
   }
 
-  /** Whether a transfer uses the engine, or its remains are being removed. */
+  /** Whether a transfer is using the engine, or a leftover engine is being removed. */
   synchronized boolean isBusy() {
     return busy;
   }
@@ -229,7 +230,10 @@ final class NextEngine {
     release();
   }
 
-  /** Removes remains that no transfer will resume. Called on the apply lane for each state. */
+  /**
+   * Removes a leftover engine that no transfer will resume. Called on the apply lane for each
+   * published state.
+   */
   void published(State state) {
     long since = remainsSince.get();
     if (since != NONE && state.appliedIndex() > since && remainsSince.compareAndSet(since, NONE)) {
@@ -260,8 +264,8 @@ final class NextEngine {
   }
 
   /**
-   * Logs a failed removal. Remains only waste space, and the next transfer tries again to remove
-   * them.
+   * Logs a failed removal. A leftover engine only wastes space, and the next transfer tries again
+   * to remove it.
    */
   private void logFailedRemoval(StorageException failure) {
     log.warn(

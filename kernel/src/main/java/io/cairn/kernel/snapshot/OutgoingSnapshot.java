@@ -27,18 +27,21 @@ import org.jspecify.annotations.Nullable;
  * <table>
  *   <caption>Its stages</caption>
  *   <tr><th>stage</th><th>reads</th><th>until</th></tr>
- *   <tr><td>begin</td><td>the numbers</td><td>one part is made</td></tr>
- *   <tr><td>chasing</td><td>records after the last one, a view per part</td><td>a view has fewer records left than fit into a part, and is kept as the cut</td></tr>
- *   <tr><td>survivors</td><td>all records of the cut</td><td>they are hashed; skipped if no record was removed since the first one was sent</td></tr>
+ *   <tr><td>begin</td><td>the stored indexes and revisions</td><td>one part is made</td></tr>
+ *   <tr><td>chasing</td><td>records after the last one, a view per part</td><td>a view has fewer
+ *   records left than fit into a part, and is kept as the cut</td></tr>
+ *   <tr><td>survivors</td><td>all records of the cut</td><td>they are hashed; skipped if no record
+ *   was removed since the first one was sent</td></tr>
  *   <tr><td>tables</td><td>the small tables of the cut</td><td>all are sent</td></tr>
- *   <tr><td>end</td><td>the numbers of the cut</td><td>one part is made</td></tr>
+ *   <tr><td>end</td><td>the stored indexes and revisions of the cut</td><td>one part is
+ *   made</td></tr>
  * </table>
  */
 @OnLane("snapshot")
 final class OutgoingSnapshot implements SnapshotSource {
   /**
    * The size of a part. Large parts would fill the young generation: with parts of a megabyte, the
-   * sender collects its whole heap several times a second.
+   * sender runs a full garbage collection several times a second.
    */
   static final int PART_BYTES = 256 << 10;
 
@@ -75,7 +78,8 @@ final class OutgoingSnapshot implements SnapshotSource {
   /** The key of the last record sent in the first stage; empty before the first record. */
   private Bytes last = Bytes.EMPTY;
 
-  // The checksum of all records sent so far, or in the survivors stage of all records in the cut.
+  // The checksum of all records sent so far. In the survivors stage it is the checksum of the
+  // records in the final view (the cut).
   private ContentCheck check = new ContentCheck();
 
   // The view of the engine that fixes the snapshot's state, called the cut.
@@ -214,7 +218,10 @@ final class OutgoingSnapshot implements SnapshotSource {
     }
   }
 
-  /** Keeps {@code view} as the cut, after chasing up to {@code at}. */
+  /**
+   * Keeps {@code view} as the cut, the view that fixes the snapshot's state. The records up to
+   * {@code at} have been sent.
+   */
   private void cut(StorageView view, StoredNumbers now, Bytes at) {
     cut = view;
     numbers = now;

@@ -31,7 +31,7 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
     this.home = home;
     this.cluster = cluster;
     this.indexBytes = indexBytes;
-    // No state is published, so remains are never removed in the background.
+    // No state is published, so a leftover engine is never removed in the background.
     this.next = new NextEngine(home, cluster, () -> 0, lane, log);
   }
 
@@ -48,7 +48,7 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
 
   private void install(ReceivedState received) {
     received.store().close();
-    var _ = home.switchToNext(); // The former engine is kept aside at the next start.
+    var _ = home.switchToNext(); // The next startup moves the former engine aside.
   }
 
   @Override
@@ -76,7 +76,9 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
     next.leave(engine, remains);
   }
 
-  /** Closes the remains of an interrupted transfer. Call it after consensus has stopped. */
+  /**
+   * Closes the engine that an interrupted transfer has left. Call it after consensus has stopped.
+   */
   @Override
   public void close() {
     next.close();

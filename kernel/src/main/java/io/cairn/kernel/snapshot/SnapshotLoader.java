@@ -19,7 +19,7 @@ import java.util.List;
 
 /**
  * Builds the index, leases and members from an engine while the engine is still being filled.
- * Reading the whole store at the end would occupy a processor for seconds.
+ * Reading the whole store only at the end would occupy a processor for seconds.
  *
  * <p>It reads everything that was stored, and compares it with the sender's count and hash.
  */
@@ -32,7 +32,8 @@ final class SnapshotLoader implements AutoCloseable {
   private final KeyIndex index;
   private final ContentCheck check = new ContentCheck();
 
-  // The member's own access control reads the tables when the snapshot is installed.
+  // Access control is not loaded here, because the member's own instance reads its table when the
+  // snapshot is installed.
   private final ReplicatedState.Registries registries =
       new ReplicatedState.Registries(
           new LeaseRegistry(), new MemberRegistry(), new AlarmRegistry(), AccessControl.open());

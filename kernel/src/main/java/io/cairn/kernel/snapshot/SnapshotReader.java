@@ -43,7 +43,10 @@ public final class SnapshotReader {
 
   private long laterKind;
 
-  /** A record before this key belongs to the snapshot only if it is a survivor. */
+  /**
+   * A record before this key belongs to the snapshot only if the sender lists it as having survived
+   * compaction.
+   */
   private Bytes survivorsEnd = Bytes.EMPTY;
 
   private WireCursor survivors = new WireCursor(Bytes.EMPTY);
@@ -73,7 +76,7 @@ public final class SnapshotReader {
     return part.byteAt(0) == PartFormat.BEGIN || part.byteAt(0) == PartFormat.RECORDS;
   }
 
-  /** The numbers of the snapshot, if {@code part} is its last part. */
+  /** Returns the snapshot's applied index and revisions if {@code part} is its last part. */
   public static Optional<StoredNumbers> findEnd(Bytes part) {
     if (part.byteAt(0) != PartFormat.END) {
       return Optional.empty();
@@ -150,7 +153,8 @@ public final class SnapshotReader {
       if (records.varint() != PartFormat.RECORDS) {
         throw records.malformed("the parts of the snapshot are out of order");
       }
-      // Only a receiver that may resume needs the compact revision and the revision of the view.
+      // Skip the view's compact revision and revision. Only a receiver that may resume a transfer
+      // needs them.
       var _ = records.varint();
       var _ = records.varint();
       if (records.hasMore()) {

@@ -9,11 +9,11 @@
  *   <li><em>begin</em>: format, cluster, and the record to start from;
  *   <li><em>records</em>: table {@code revisions} in key order. Each part is read through a
  *       separate short view, so that the sender's engine can free space meanwhile. The transfer
- *       chases the newest revision;
+ *       also sends the records that are written meanwhile;
  *   <li>when a view has fewer records left than fit into a part, it becomes the <em>cut</em>. The
- *       flush lane commits whole entries together with the numbers and small tables that belong to
- *       them (O4), so every view is the state after some entry. Everything from here on is read
- *       through this view: the remaining records;
+ *       flush lane commits whole entries together with the numbers (applied index, term and
+ *       revisions) and small tables that belong to them (O4), so every view is the state after some
+ *       entry. Everything from here on is read through this view: the remaining records;
  *   <li><em>survivors</em>, if they are needed: the keys of the records that still exist;
  *   <li><em>table</em>: the small tables, {@code meta} with all numbers among them;
  *   <li><em>end</em>: the numbers again, and count and hash of all records of the cut.

@@ -16,8 +16,8 @@ public record AppliedCompaction(long former, long revision, StateStore store) {
   @FunctionalInterface
   public interface Witness {
     /**
-     * Returns a stage. No record above {@link #former} is freed before the stage has completed,
-     * normally or not.
+     * Returns a stage that delays the freeing of records. No record above {@link #former} is freed
+     * before the stage has completed, normally or not.
      */
     CompletableFuture<?> beforeFreeing(AppliedCompaction compaction);
   }

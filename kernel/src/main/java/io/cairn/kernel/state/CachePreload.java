@@ -12,8 +12,8 @@ import java.util.function.BiConsumer;
  * Keeps the records that recovery reads in the value cache, so that a restarted member serves its
  * first reads from memory.
  *
- * <p>Only for a store that fits into the cache. Recovery does not know which records are current,
- * so a larger store would fill the cache with an arbitrary part of its history.
+ * <p>This is done only for a store that fits into the cache. Recovery does not know which records
+ * are current, so a larger store would fill the cache with an arbitrary part of its history.
  */
 @ThreadSafe
 public final class CachePreload implements BiConsumer<Bytes, Bytes> {
@@ -29,16 +29,17 @@ public final class CachePreload implements BiConsumer<Bytes, Bytes> {
     this.isLoading = engine.size().inUseBytes() <= cache.budgetBytes();
   }
 
-  /** Takes a record of {@link Tables#REVISIONS}. */
+  /** Receives a record of {@link Tables#REVISIONS} from recovery. */
   @Override
   public void accept(Bytes key, Bytes record) {
     if (!isLoading || key.length() != RevisionKey.length(false)) {
-      return; // Tombstones are never looked up.
+      return; // Tombstones are not cached, because they are never looked up.
     }
     RevisionKey revision = RevisionKey.parse(key);
     cache.insert(revision.main(), revision.sub(), record);
     if (cache.isFull()) {
-      // Stop preloading: the records do not fit, because the engine stores them compressed.
+      // Stop preloading, because the cache is full. This can happen if the engine stores the
+      // records compressed, so that they seemed to fit.
       isLoading = false;
     }
   }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * revision restorable. Followers keep the journal too, so that a new leader can continue the
  * archive.
  *
- * <p>The journal records nothing until it is enabled. It drops the oldest changes at its bound.
+ * <p>The journal records nothing until it is enabled. When it reaches its memory limit, it drops
+ * the oldest changes.
  *
  * <p><b>Threads.</b> The apply lane writes, and the archive lane reads.
  */
@@ -27,7 +28,10 @@ public final class ChangeJournal {
   /** The tables whose rows are recorded. Members and alarms belong to one cluster only. */
   public static final List<Table> TABLES = List.of(Tables.LEASES, Tables.AUTH);
 
-  /** The last batch of each window of this length is recorded with its time. */
+  /**
+   * Time is divided into windows of this length. The last batch of each window is recorded with its
+   * time.
+   */
   private static final long WINDOW_MILLIS = 100;
 
   /** The approximate heap size of a change or a row, without keys and values. */

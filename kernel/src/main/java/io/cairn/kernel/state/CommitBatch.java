@@ -17,9 +17,10 @@ import java.util.function.Supplier;
 /**
  * The mutations of one commit to the engine.
  *
- * <p>A record stays in the recent log until the engine takes its mutation; only then is it copied
- * and prefixed with its checksum. Copies that were made in advance would be megabytes of young
- * objects, which every garbage collection during the commit would move while the process is paused.
+ * <p>A record stays in the recent log until the engine reads its mutation from this list; only then
+ * is it copied and prefixed with its checksum. Copies that were made in advance would be megabytes
+ * of young objects, which every garbage collection during the commit would move while the process
+ * is paused.
  */
 @OnLane("owner")
 final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
@@ -33,7 +34,8 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
 
   /** Appends the put of a record, whose bytes must not change. */
   void addRecord(long main, int sub, boolean isTombstone, Bytes record) {
-    // One object per record.
+    // Capture the array and its bounds instead of the slice, so that only one object per record is
+    // retained.
     byte[] array = record.array();
     int offset = record.offset();
     int length = record.length();
@@ -51,8 +53,8 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
   }
 
   /**
-   * Adds a mutation. A row of users and roles replaces its earlier version, which may be a role of
-   * megabytes.
+   * Adds a mutation. A row of a user or role replaces its earlier version in this batch, because
+   * one role can take megabytes.
    */
   @Override
   public boolean add(Mutation mutation) {

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * of the small tables and the applied index that belong to them. Only an entry that is too large
  * for one commit is split, and an entry that is too large for the heap is committed in part before
  * it has ended ({@link #flushAhead}). Such records lie beyond the stored revision: scans of the
- * engine end before them, and recovery removes them. A barrier follows after enough bytes, in the
- * engine or in the consensus log, to be worth its cost. Only then may the log be truncated. A start
- * after a crash reads the entries after the last barrier into memory.
+ * engine end before them, and recovery removes them. A durability barrier is issued once enough
+ * bytes have been written to the engine or the consensus log to justify its cost. Only then may the
+ * log be truncated. A start after a crash reads the entries after the last barrier into memory.
  *
  * <p>A state is held back until the consensus log durably has its entries ({@link #logged}), so the
  * engine is never ahead of the log. Its records may be committed earlier, like those of a large
@@ -49,8 +49,8 @@ public final class EngineFlusher implements FlushedEngine {
   private static final long ENTRY_BYTES = 64;
 
   /**
-   * The delay of {@link #scheduleBarrier}. Under load, the barriers that are triggered by bytes are
-   * more frequent.
+   * The delay of {@link #scheduleBarrier}. Under load, the volume of writes triggers barriers more
+   * often than this.
    */
   private static final long BARRIER_DELAY_NANOS = 5_000_000_000L;
 
@@ -88,8 +88,8 @@ public final class EngineFlusher implements FlushedEngine {
   private StorageEngine engine;
   private long committedIndex;
   private long bytesSinceBarrier;
-  // The log bytes since the last barrier. They include entries that write no record, such as failed
-  // comparisons.
+  // The bytes written to the consensus log since the last barrier. They include entries that write
+  // no record, such as failed comparisons.
   private long logBytesSinceBarrier;
   private long flushedSequence;
 
@@ -123,8 +123,9 @@ public final class EngineFlusher implements FlushedEngine {
     this.whenDamaged = whenDamaged;
     this.newest = recovered;
     this.committedIndex = recovered.appliedIndex();
-    // Keep the log until the first barrier, because the state that an engine recovers need not
-    // survive another crash (S4). That barrier is cheap, since nothing has been written yet.
+    // Keep the log until the first barrier, because the state that an engine recovers is not
+    // guaranteed to survive another crash (S4). That barrier is cheap, since nothing has been
+    // written yet.
     this.durableIndex = 0;
     this.bytesSinceBarrier = ENTRY_BYTES;
     lane.execute(this::barrierNow);
@@ -179,7 +180,7 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Whether there is room for more states that have to wait for {@link #logged}. Any thread. */
+  /** Whether the queue can accept more states that have to wait for {@link #logged}. Any thread. */
   public boolean canHoldMore() {
     return queuedMutationBytes <= options.unflushedBytesMax();
   }
@@ -221,15 +222,15 @@ public final class EngineFlusher implements FlushedEngine {
         batch.commit(null, position);
       }
     }
-    // The flush lane completes the futures of callers that wait for a flush; those callers have
-    // woken it.
+    // Futures that wait for a flush are not completed here. Their callers have woken the flush
+    // lane, which completes them.
   }
 
   /**
    * Schedules a barrier in five seconds, unless another barrier comes first. So there is at most
    * one additional barrier in that time. It is called after a compaction: deletions are too small
-   * to cause a barrier by their bytes, but an engine that frees space by merging files can start
-   * only after the deletions are in a file.
+   * to reach the byte threshold of a barrier, but an engine that frees space by merging files can
+   * start only after the deletions are in a file.
    */
   public void scheduleBarrier() {
     long seen = barrierCount;
@@ -279,7 +280,7 @@ public final class EngineFlusher implements FlushedEngine {
     whenDamaged.accept(damage);
   }
 
-  /** Barriers made so far. */
+  /** The number of durability barriers so far. */
   public long barrierCount() {
     return barrierCount;
   }
@@ -462,7 +463,10 @@ public final class EngineFlusher implements FlushedEngine {
       return mutations.size() >= options.operations() || mutations.recordBytes() >= options.bytes();
     }
 
-    /** Commits up to {@code position}; {@code state} is null within a unit that is split. */
+    /**
+     * Commits the records up to {@code position}. The argument {@code state} is null if the commit
+     * ends in the middle of a unit.
+     */
     void commit(@Nullable FlushUnit state, long position) {
       bytesSinceBarrier += mutations.recordBytes() + ENTRY_BYTES;
       if (state != null) {
@@ -491,7 +495,7 @@ public final class EngineFlusher implements FlushedEngine {
     mutations.add(number(Tables.COMPACTION_FLOOR, state.compactRevision()));
   }
 
-  /** Sets a number of {@link Tables#META}. */
+  /** Returns the mutation that stores a number in {@link Tables#META}. */
   public static Mutation number(Bytes key, long value) {
     return new Mutation.Put(
         Tables.META, key, Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(value).array()));

@@ -6,9 +6,9 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds stored key-values by revision: in the recent log, else the caches, else the engine. A
- * record never changes, so no view of the engine is needed; a record below the compact revision may
- * be missing. Tombstones are never looked up by revision, and are not found here.
+ * Finds stored key-values by revision: first in the recent log, then in the caches, and then in the
+ * engine. A record never changes, so no view of the engine is needed; a record below the compact
+ * revision may be missing. Tombstones are never looked up by revision, and are not found here.
  */
 @ThreadSafe
 public interface RecordReader {
@@ -17,7 +17,8 @@ public interface RecordReader {
 
   /**
    * Reads the encoded key-values of many revisions from memory or from the engine. Cache misses are
-   * fetched together and most stay in the cache. May block: for read lanes only.
+   * fetched together and most of them are added to the cache. This method may block, so only read
+   * lanes may call it.
    *
    * @param mains main revisions, of which the first {@code count} are read
    * @param subs the sub revisions that belong to them
@@ -30,8 +31,7 @@ public interface RecordReader {
   }
 
   /**
-   * Works like {@link #read}, but keeps at most {@code bytesMax} of the records that it has to
-   * copy.
+   * Works like {@link #read}, but copies at most {@code bytesMax} bytes of records.
    *
    * @return false if the records are larger, and {@code into} is incomplete
    */

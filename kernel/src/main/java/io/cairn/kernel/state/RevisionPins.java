@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
  * The revisions that responses in progress are reading. Compaction refuses new reads of them at
  * once, but frees their records only when those responses have ended.
  *
- * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So a
- * response that compaction has overtaken keeps its revision for {@link #HELD_MILLIS_MAX}, or until
- * {@code heldBytesMax} bytes have been written since. Then the pin is revoked, and the next part of
- * the response is refused as compacted.
+ * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So once a
+ * response's revision has been compacted, the response keeps it for {@link #HELD_MILLIS_MAX}, or
+ * until {@code heldBytesMax} bytes have been written since. Then the pin is revoked, and the next
+ * part of the response is refused as compacted.
  */
 @ThreadSafe
 public final class RevisionPins {
@@ -28,7 +28,10 @@ public final class RevisionPins {
   /** Limits how long a pin holds back a compaction. */
   @FunctionalInterface
   public interface TimeLimit {
-    /** Returns the limit, without blocking. {@code awaited} says that a client is waiting. */
+    /**
+     * Returns the limit, without blocking. {@code awaited} says that a client is waiting for the
+     * compaction.
+     */
     long nanos(boolean awaited);
   }
 
@@ -120,17 +123,17 @@ public final class RevisionPins {
   public final class Pin implements AutoCloseable {
     private final TimeLimit limit;
 
-    // Written under the lock of the pins, by the owner only.
+    // Written only by the pin's owner, under the lock of RevisionPins.
     private volatile long revision;
 
-    // Guarded by the pins: when this pin first held back a compaction, and the bytes written by
-    // then.
+    // Guarded by the lock of RevisionPins: when this pin first held back a compaction, and the
+    // bytes written by then.
     private boolean overtaken;
     private long overtakenBy;
     private long overtakenNanos;
     private long overtakenWritten;
 
-    // Written under the lock of the pins before any record is freed. The reader checks it after
+    // Written under the lock of RevisionPins before any record is freed. The reader checks it after
     // taking the state that it reads, so the result holds for that state.
     private volatile boolean kept = true;
 
@@ -161,8 +164,8 @@ public final class RevisionPins {
     }
 
     /**
-     * Moves the pin forward. Its time and byte limits are reset once it has caught up with a
-     * compaction.
+     * Moves the pin to a later revision. Its time and byte limits are reset once it no longer holds
+     * back a compaction.
      */
     public void advance(long to) {
       synchronized (RevisionPins.this) {

@@ -34,17 +34,18 @@ public final class StatePublisher {
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {}
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Guarded by its own lock, which is taken by readers that wait for an index, and by publish if
-  // there are any.
+  // Guarded by its own lock. Readers that wait for an index take the lock, and publish() takes it
+  // if there are such readers.
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
   // Guarded by `waiters`. The number of waiters at which to prune next: twice what the last pruning
   // left.
   private int pruneThreshold = Scale.count(WAITERS_KEPT);
-  // Written under the lock of `waiters`, read without it. Publish sees a waiter that was added
+  // Written under the lock of `waiters`, read without it. publish() sees a waiter that was added
   // before its check, and a waiter that is added later checks the state itself.
   private volatile boolean anyWaiters;
-  // Written by the apply lane only; one volatile store makes all that the state refers to visible.
+  // Written by the apply lane only; one volatile write publishes the state and all objects that it
+  // refers to.
   private volatile State state;
 
   /** Starts from the recovered state. */
@@ -72,8 +73,8 @@ public final class StatePublisher {
   }
 
   /**
-   * Performs the first part of {@link #publish}, without running the waiting actions. It is for
-   * callers that hold a lock.
+   * Performs the first part of {@link #publish}, without running the waiting actions. Callers that
+   * hold a lock use it, so that the actions do not run under that lock.
    */
   public void show(State next) {
     State before = state;
@@ -107,17 +108,18 @@ public final class StatePublisher {
   }
 
   /**
-   * Waits for {@code index}, for a caller that may give up and needs no notice when its action is
-   * dropped.
+   * Runs {@code action} once {@code index} is applied. If the caller gives up before that, the
+   * action may be dropped without notice.
    */
   public void whenApplied(long index, BooleanSupplier ended, Consumer<State> action) {
     whenApplied(index, ended, action, () -> {});
   }
 
   /**
-   * Waits for {@code index}, for a caller that may give up. Once {@code ended} holds, {@code
-   * dropped} may run instead of the action, on any thread. A member can lag for hours, for example
-   * while it receives a snapshot, and clients that time out and retry would fill its memory.
+   * Runs {@code action} once {@code index} is applied, unless the caller gives up. Once {@code
+   * ended} holds, {@code dropped} may run instead of the action, on any thread. A member can lag
+   * for hours, for example while it receives a snapshot, and clients that time out and retry would
+   * fill its memory.
    */
   public void whenApplied(
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {

@@ -16,11 +16,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine and the key index that hold a state and the states that follow from it by applying.
+ * The engine and the key index that hold a state, and all later states that result from applying
+ * entries to it.
  *
  * <p>Every {@link State} names its store, which holds everything that the state shows. A snapshot
- * from another member has a new store; the former one is {@link #retire}d, and closed after its
- * last use.
+ * from another member has a new store; the former store is retired ({@link #retire}), and closed
+ * after its last use.
  *
  * <p><b>Threads.</b> Any, except {@link #retire}. A retired store refuses new uses. A newer state
  * has been published by then, which the caller uses instead.
@@ -30,7 +31,8 @@ public final class StateStore {
   private final StorageEngine engine;
   private final KeyIndex index;
 
-  // The number of uses of the engine, plus one until it is retired. At 0 no new use can begin.
+  // The reference count of the engine: the number of its users, plus one until the store is
+  // retired. At 0 no new use can begin.
   private final AtomicInteger uses = new AtomicInteger(1);
 
   /** A store that owns the engine and the index. */
@@ -49,7 +51,10 @@ public final class StateStore {
     return index;
   }
 
-  /** Pins the keys of a state of this store; null if a newer state has to be taken. */
+  /**
+   * Pins a state of this store's key index. Returns null if that state is too old, in which case
+   * the caller takes a newer state.
+   */
   @Nullable IndexView tryKeys(IndexRoot root) {
     return index.tryView(root);
   }

@@ -20,7 +20,8 @@ public final class StoreRetirement {
   private final Scheduler scheduler;
   private final Lane lane;
 
-  // Guarded by this; one for each snapshot that was installed during a long read.
+  // Guarded by this. The list has one element for each snapshot that was installed while a
+  // long-running read used the former store.
   private final List<Retired> retired = new ArrayList<>();
   private boolean isCheckScheduled;
 

@@ -29,8 +29,8 @@ public final class StoredRecords implements RecordReader {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
   /**
-   * A read counts as a scan if it misses at least this many records, and nearly all of the records
-   * that it requests.
+   * A read counts as a scan if it misses at least this many records, and these misses are nearly
+   * all of the records that it requests.
    */
   private static final int SCAN_MISSES_MIN = 32;
 
@@ -96,7 +96,10 @@ public final class StoredRecords implements RecordReader {
     return bytesLeft >= 0 && (misses.isEmpty() || fetch(misses, count, bytesLeft, into));
   }
 
-  /** Reads {@code misses}, which are among {@code count} records, from the engine. */
+  /**
+   * Reads the records {@code misses} from the engine. The read has requested {@code count} records
+   * in total.
+   */
   private boolean fetch(List<Miss> misses, int count, long bytesMax, @Nullable Bytes[] into) {
     boolean isFull = cache.isFull();
     boolean mayEvict = isFull && isWorthEvicting(misses.size(), count);
@@ -139,8 +142,8 @@ public final class StoredRecords implements RecordReader {
 
   /**
    * Checks that no record is missing without a reason. Only a compaction removes records, and its
-   * revision is published before it removes any. The apply lane also reads records that are not
-   * published yet; it finds those elsewhere.
+   * revision is published before it removes any. Unpublished records are not checked, because only
+   * the apply lane reads them, and it looks for them separately.
    */
   private void checkNoneMissing(List<Miss> misses, @Nullable Bytes[] found) {
     State state = statePublisher.state();

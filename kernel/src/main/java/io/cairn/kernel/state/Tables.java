@@ -33,13 +33,16 @@ public final class Tables {
   /** The last entry applied to the engine. */
   public static final Bytes APPLIED_INDEX = Bytes.utf8("applied-index");
 
-  /** That entry's term. */
+  /** The term of the last applied entry. */
   public static final Bytes APPLIED_TERM = Bytes.utf8("applied-term");
 
-  /** The store's revision as of that entry: compaction may have removed its record. */
+  /**
+   * The store's revision as of the last applied entry. It is stored separately, because compaction
+   * may have removed the newest record.
+   */
   public static final Bytes REVISION = Bytes.utf8("revision");
 
-  /** The replicated compact revision as of that entry. */
+  /** The replicated compact revision as of the last applied entry. */
   public static final Bytes COMPACTION_FLOOR = Bytes.utf8("compaction-floor");
 
   /**

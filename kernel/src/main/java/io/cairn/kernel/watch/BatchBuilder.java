@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * revision that would make it larger than {@link #BYTES_MAX}. A single larger revision is one
  * response. If the watcher allows fragments, that revision is split as in etcd: each fragment takes
  * at least one event, and takes more while its encoded size stays below the threshold. A revision
- * beyond {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion of many keys, with their
- * previous values, can be larger than the heap.
+ * larger than {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion of many keys, with
+ * their previous values, can be larger than the heap.
  */
 @OnLane("owner")
 final class BatchBuilder {
@@ -62,8 +62,8 @@ final class BatchBuilder {
    * Creates a builder.
    *
    * @param mayBlock whether previous key-values may be fetched from the engine
-   * @param recordsMax how many records may be visited for one response; where blocking is allowed a
-   *     revision is always finished
+   * @param recordsMax how many records may be visited for one response; if blocking is allowed, the
+   *     current revision is finished even beyond this limit
    */
   BatchBuilder(
       PreviousRecords previous,
@@ -101,7 +101,8 @@ final class BatchBuilder {
     long main = cursor.main();
     boolean goesOn = main == next && nextSub > 0;
     int firstSub = goesOn ? nextSub : 0;
-    // The threshold includes the response's header, which carries this revision.
+    // The fragment threshold also counts the response's header, whose size depends on this
+    // revision.
     long overhead =
         target.fragment ? EventBytes.responseSize(memberStatus.header(main), target.id) : 0;
     long cutBytes = target.fragment ? fragmentBytes : WHOLE_BYTES_MAX;

@@ -18,23 +18,26 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads events for watchers on a dedicated lane, if they are not in memory or would take too long
- * on the stream's thread.
+ * Reads events for watchers on a dedicated lane, if the events are not in memory or reading them
+ * would take too long on the stream's thread.
  *
  * <p>Each stream has at most one read in progress or waiting to be taken. It requests the next read
  * only when its client can take more, and joins the end of the queue each time. So all streams get
  * equal turns, however much they have to catch up on. Watchers that want the same events share the
  * reads ({@link SharedBatches}).
  *
- * <p>Results that were not taken are bounded in bytes. When the last read has exceeded the bound,
- * the lane waits until streams have taken enough. After {@link #TAKEN_WITHIN_NANOS} it evicts the
- * oldest batches, whose clients have probably stopped reading; they are read again when their
- * streams ask for them. Without the wait, many streams that take turns would each find their batch
- * evicted.
+ * <p>The total size of the results that streams have not yet consumed is limited. When a read
+ * exceeds that limit, the lane waits until streams have consumed enough results. After {@link
+ * #TAKEN_WITHIN_NANOS} it evicts the oldest batches, whose clients have probably stopped reading;
+ * they are read again when their streams ask for them. Without the wait, many streams that take
+ * turns would each find their batch evicted.
  */
 @ThreadSafe
 final class CatchUp {
-  /** How many records one turn reads. */
+  /**
+   * The maximum number of records that the lane reads for one stream before it serves the next
+   * stream.
+   */
   static final int RECORDS_PER_TURN = 1 << 16;
 
   /** How long a batch is kept for its stream while other reads wait for memory. */
@@ -135,12 +138,15 @@ final class CatchUp {
     }
   }
 
-  /** Whether the batches that were not taken exceed the bound. A single batch is always allowed. */
+  /**
+   * Whether the batches that streams have not yet consumed exceed the memory limit. A single batch
+   * is always allowed.
+   */
   private boolean isOverBound() {
     return heldBytes > bytesMax && held.size() > 1;
   }
 
-  /** The bytes that were read and not taken. */
+  /** The bytes of events that have been read but not yet consumed by their streams. */
   long heldBytes() {
     synchronized (lock) {
       return heldBytes;

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The stream, its watchers and its queued requests and responses are charged to the caller's
  * memory account. A watcher for which the account has no capacity left is refused.
  *
- * <p><b>Threads.</b> One at a time, the stream's own, except for {@link #end}, {@link #nextTick}
- * and the queries at the end. Other threads reach the stream through the {@link StreamInbox}.
+ * <p><b>Threads.</b> Only the stream's own thread calls the methods, except for {@link #end},
+ * {@link #nextTick} and the query methods at the end of the class. Other threads reach the stream
+ * through the {@link StreamInbox}.
  */
 @OnLane("caller")
 final class ClientStream implements WatchStream {
@@ -156,7 +157,7 @@ final class ClientStream implements WatchStream {
     hub.closed(this);
   }
 
-  // Any thread.
+  // Returns the stream's inbox. Any thread may call it.
 
   StreamInbox inbox() {
     return inbox;

@@ -8,8 +8,8 @@ import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.WireCursor;
 
 /**
- * Encodes events that are not in the recent log in the form that a watcher needs, and measures
- * responses.
+ * Encodes events when the recent log does not hold them in the form that a watcher needs, and
+ * computes the size of responses.
  */
 final class EventBytes {
   /** The largest result of {@link #responseSize}: six numbers, and the length of the header. */

@@ -13,7 +13,7 @@ package io.cairn.kernel.watch;
  * @param nextSub the number of changes of that revision that were searched
  * @param bytes the size of the events
  */
-@SuppressWarnings("ArrayRecordComponent") // A span belongs to one reader and is never compared.
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
 record EventSpan(
     Watcher watcher, long[] noted, long from, int fromSub, long next, int nextSub, long bytes) {
 

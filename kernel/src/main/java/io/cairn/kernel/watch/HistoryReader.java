@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class HistoryReader {
-  /** Reading a single revision costs an engine as much as 5 to 25 consecutive records. */
+  /**
+   * The estimated cost of looking up one revision, counted in sequentially read records. Depending
+   * on the engine, the actual cost is 5 to 25 records.
+   */
   private static final int RECORDS_PER_CHOICE = 16;
 
   /** The maximum number of keys and changes of the index that are visited for one response. */
@@ -42,7 +45,7 @@ final class HistoryReader {
   }
 
   /**
-   * Searches the revisions from the watcher's next one to {@code to}, or until the response is
+   * Searches the revisions from the watcher's next revision to {@code to}, or until the response is
    * full. Does not block.
    *
    * @return null if the catch-up lane has to read some of them
@@ -108,8 +111,8 @@ final class HistoryReader {
    */
   WatchBatch anywhere(Watcher watcher, long from, int fromSub, long to, BatchBuilder builder) {
     builder.begin(watcher, from, fromSub);
-    // Records are in the engine before they leave the recent log, so the engine's view is taken
-    // second.
+    // Records are in the engine before they leave the recent log, so no record is missed if the
+    // view of the recent log is taken before the engine's view.
     RecentView view = statePublisher.state().recent();
     RecentCursor cursor = view.from(from);
     WatchBatch watchBatch;
@@ -119,8 +122,8 @@ final class HistoryReader {
       long last = Math.min(to, view.firstRevision() - 1);
       try (StoredEvents events =
           stored(watcher, from, fromSub, last, Scale.count(INDEX_STEPS_MAX))) {
-        // A compact revision is published before its records are deleted. If it is still below the
-        // view's revisions, the view is therefore complete.
+        // A compact revision is published before its records are deleted. So if the compact
+        // revision is not above `from` now, the view has all the records to read.
         long compactRevision = compactRevision();
         if (from < compactRevision) {
           return WatchBatch.compacted(compactRevision);
@@ -138,8 +141,8 @@ final class HistoryReader {
    * Reads the events of a message again. May block.
    *
    * <p>A compaction since the first read matters only if it has removed some of the events, or
-   * previous values that they contain. Records never change, so in that case the remaining events
-   * have fewer bytes.
+   * previous values that they contain. Records never change, so such a removal is detected by the
+   * smaller size of the events.
    *
    * @throws StoreException if compaction has removed something
    */
@@ -188,8 +191,8 @@ final class HistoryReader {
 
   /**
    * The stored events of the revisions {@code from} to {@code to}. Revisions without events for the
-   * watcher may be skipped. So a watcher of few keys that has fallen far behind pays only for its
-   * own events.
+   * watcher may be skipped. So a watcher of few keys that has fallen far behind reads only its own
+   * events.
    *
    * @param fromSub how many changes of the first revision are skipped. A large revision is read in
    *     many parts, each of which begins where the previous one ended
@@ -206,8 +209,8 @@ final class HistoryReader {
     if (revisions == null) {
       return new StoredEvents(flushed.engine(), from, fromSub, to);
     }
-    // Reading a revision without events for the range is harmless, and avoids a special case for an
-    // empty list.
+    // If no revision has events for the range, read the last revision anyway. That is harmless, and
+    // avoids a special case for an empty list.
     long[] chosen = revisions.length == 0 ? new long[] {to} : revisions;
     return new StoredEvents(flushed.engine(), chosen, chosen[0] == from ? fromSub : 0);
   }
@@ -244,8 +247,8 @@ final class HistoryReader {
     if (watchBatch.bytes() <= bytesMax) {
       return watchBatch;
     }
-    // Too large: find the longest range that fits, or take a single revision. This is rare, so a
-    // search is acceptable.
+    // The range is too large for one response. Find the longest range that fits, or take a single
+    // revision. This is rare, so a search is acceptable.
     long fits = from - 1;
     long high = to - 1;
     while (fits < high) {

@@ -27,7 +27,8 @@ final class IndexedPreviousRecords implements PreviousRecords {
     try (StateView view = StateView.pin(statePublisher)) {
       place = view.keys().get(key, at);
     }
-    // Checked after the lookup: the index is trimmed only below a published compact revision.
+    // Check the compact revision after the lookup. A compact revision is published before the index
+    // is trimmed, so this check detects a lookup that saw a trimmed index.
     if (place == null || at < statePublisher.state().compactRevision()) {
       return Bytes.EMPTY;
     }

@@ -7,7 +7,8 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings all watchers of a stream to one revision, so that a progress notification can name it.
+ * Sends all watchers of a stream their events up to one revision, so that a progress notification
+ * can report that revision.
  *
  * <p>The notification promises that all events up to its revision have been sent, and a client that
  * resumes from there must not get an event twice. So during a sweep the stream sends no events
@@ -34,7 +35,10 @@ final class ProgressSweep {
     return revision;
   }
 
-  /** The next watcher that lacks events up to the revision; null if there is none. */
+  /**
+   * Returns the next watcher that has unsent events up to the sweep's revision; null if there is
+   * none.
+   */
   @Nullable Watcher next() {
     Watcher watcher = current;
     while (watcher == null || !inbox.isBehind(watcher, revision)) {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the ranges that contain a key: an interval tree, ordered by the start of ranges, in which
- * each node also has the greatest end below it. Equal ranges share a node. The tree is a treap that
- * uses a hash of the range as priority, so its shape depends on its content alone.
+ * each node also stores the greatest range end in its subtree. Equal ranges share a node. The tree
+ * is a treap that uses a hash of the range as priority, so its shape depends on its content alone.
  *
  * <p>Guarded by the hub's lock.
  */
@@ -25,7 +25,7 @@ final class RangeTree {
 
     private Node(KeyRange range) {
       this.range = range;
-      // Mixed as in MurmurHash3, because similar ranges have similar hashes.
+      // Mix the bits as in MurmurHash3, because similar ranges have similar hash codes.
       int hash = 31 * range.key().hashCode() + range.end().hashCode();
       hash = (hash ^ (hash >>> 16)) * 0x85ebca6b;
       hash = (hash ^ (hash >>> 13)) * 0xc2b2ae35;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the requests of a stream in order while the caller of a request is being authenticated, or
- * while the stream is sending messages that no response may interrupt. Holds their responses until
- * the stream sends them.
+ * while the stream is sending a sequence of messages that must not be interrupted by a response. It
+ * also queues the responses to the requests until the stream sends them.
  */
 @OnLane("caller")
 final class RequestOrder {
@@ -30,7 +30,7 @@ final class RequestOrder {
 
   /** Continues a request when its caller is known. */
   interface Identified {
-    /** Continues as {@code identity}. */
+    /** Continues the request with the caller's {@code identity}. */
     void as(Identity identity);
 
     /** Called when the caller could not be authenticated. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The latest batches of the catch-up lane, kept for other watchers that want the same events.
  *
  * <p>Watchers fall behind together: after a restart, or in a burst of writes. Reading the engine
- * for each of them would make them slower than the writes, so that they never catch up.
+ * for each of them would be slower than the writes, so the watchers would never catch up.
  *
  * <p>Watchers at different revisions share nothing at first. So a read ends where a kept batch
  * begins or ends, and from there on the watchers ask for the same batches.
@@ -39,8 +39,8 @@ final class SharedBatches {
   }
 
   /**
-   * Drops all batches if history was compacted since the last call: they may have events or
-   * previous values that a watcher must not get any more. Called before each read.
+   * Drops all batches if history was compacted since the last call, because the batches may contain
+   * events or previous values that a watcher must not get any more. Called before each read.
    */
   void dropUnless(long compactRevision) {
     if (compactRevision != this.compactRevision) {

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares large events with previous key-values between watchers that need them at about the same
- * time, so that they are encoded once. Events without previous key-values are slices of the recent
- * log, which watchers share in any case.
+ * Caches large events that include a previous key-value, so that each is encoded only once for
+ * watchers that need it at about the same time. Events without previous key-values are slices of
+ * the recent log, which watchers share in any case.
  *
  * <p>The references are weak: an event is freed when no response needs it any more.
  */
@@ -36,7 +36,7 @@ final class SharedEvents {
     return event == null ? null : Bytes.of(event);
   }
 
-  /** Shares {@code event}, which fills its array, with other watchers. */
+  /** Makes {@code event} available to other watchers. The event must occupy its whole array. */
   void add(EventCursor cursor, Bytes event) {
     entries.set(
         slot(cursor), new Encoded(cursor.main(), cursor.sub(), new WeakReference<>(event.array())));

@@ -56,7 +56,8 @@ final class StoredEvents implements EventCursor {
     try {
       advance();
     } catch (RuntimeException damaged) {
-      close(); // An open view keeps the engine from reusing space.
+      // Close the view before throwing, because an open view keeps the engine from reusing space.
+      close();
       throw damaged;
     }
   }

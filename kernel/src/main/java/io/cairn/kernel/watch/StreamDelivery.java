@@ -29,7 +29,7 @@ final class StreamDelivery {
   /** The maximum number of revisions that the stream's own thread searches to catch up. */
   static final int REVISIONS_HERE_MAX = 1024;
 
-  /** The maximum number of idle watchers that are visited before the thread is released. */
+  /** The maximum number of idle watchers that are visited before the stream yields its thread. */
   private static final int IDLE_WATCHERS_MAX = 256;
 
   private final WatchHub hub;
@@ -52,8 +52,8 @@ final class StreamDelivery {
   // Watchers that wait for the catch-up lane, which reads for one watcher of the stream at a time.
   private final LinkedHashSet<Watcher> toFetch = new LinkedHashSet<>();
 
-  // While one of the following three fields is set, requests wait, because a response must not come
-  // in between.
+  // While one of the following three fields is set, requests wait, because their responses must not
+  // interrupt the messages being sent.
 
   /**
    * The watcher that has been sent only some fragments of a revision. The rest precedes all other
@@ -66,7 +66,7 @@ final class StreamDelivery {
   /** Set while the stream serves a progress request. */
   private @Nullable ProgressSweep sweep;
 
-  /** The newest revision of which events have been sent. */
+  /** The newest revision for which events have been sent. */
   private long newestSent;
 
   /** Locates the events of the latest message. */
@@ -103,7 +103,8 @@ final class StreamDelivery {
   void add(Watcher watcher, long revision) {
     watchers.put(watcher.id, watcher);
     if (watcher.next > revision) {
-      // The hub queues this watcher's events, so a later compaction does not affect it.
+      // The watcher starts after the current revision, so it need not catch up. The hub queues its
+      // events, and a later compaction does not affect it.
       return;
     }
     long compactRevision = statePublisher.state().compactRevision();
@@ -152,7 +153,8 @@ final class StreamDelivery {
    * @throws StoreException if the caller has lost all its rights
    */
   @Nullable WatchMessage next() {
-    // Only this thread sets the flag. The keys of a cancelled watcher are not charged any more.
+    // Only this thread sets `gone`, so no lock is needed. Drop the reference to a cancelled
+    // watcher, because its keys are no longer charged to the memory account.
     if (latest != null && latest.watcher().gone) {
       latest = null;
     }
@@ -198,8 +200,9 @@ final class StreamDelivery {
         return null;
       }
     }
-    // Other threads wake the stream only after its queue was empty, so the stream wakes itself. It
-    // continues after other streams have had their turn on the thread.
+    // Other threads wake the stream only after its queue was empty, and the queue may not be empty
+    // now, so the stream wakes itself. It continues after other streams have had their turn on the
+    // thread.
     inbox.wake();
     return null;
   }
@@ -229,16 +232,16 @@ final class StreamDelivery {
    * @param published the newest revision whose events may be sent
    */
   private @Nullable WatchMessage advance(Watcher watcher, boolean first, long published) {
-    // Read this value before the watcher's noted revisions, so that any revision noted later is
-    // higher.
+    // Read the hub's revision before the watcher's queued revisions, so that any revision that is
+    // queued later is higher.
     long notedUpTo = hub.revision();
     long limit = sweep == null ? published : Math.min(published, sweep.revision());
     StreamInbox.PendingEvents stock = watcher.compacted ? null : inbox.take(watcher, limit);
     if (stock == null) {
       return null;
     }
-    // Do this even if nothing was fetched for this watcher, because its events may have been
-    // evicted.
+    // Start the next catch-up read even if nothing was fetched for this watcher, because its events
+    // may have been evicted.
     fetchNext();
     @Nullable WatchBatch watchBatch = stock.fetched();
     if (watchBatch != null) {
@@ -298,7 +301,8 @@ final class StreamDelivery {
     boolean isCurrent = upToDate && watcher.next <= notedUpTo + 1;
     if (watcher.progressDue && isCurrent && watcher.startRevision <= notedUpTo) {
       watcher.progressDue = false;
-      // The notification that ends a sweep is for all watchers and must not name an older revision.
+      // A sweep ends with a notification for all watchers. This notification must not report a
+      // newer revision than that one.
       long revision = sweep == null ? notedUpTo : Math.min(notedUpTo, sweep.revision());
       return new WatchMessage.Progress(memberStatus.header(revision), watcher.id);
     }
@@ -349,7 +353,7 @@ final class StreamDelivery {
     if (partlySent == watcher) {
       partlySent = null;
     }
-    // As after a compaction, the client has to repeat its request for progress.
+    // Drop the pending progress request. As after a compaction, the client has to repeat it.
     sweep = null;
     resumeRequests();
   }
@@ -380,7 +384,7 @@ final class StreamDelivery {
   /**
    * Starts to serve a progress request. As in etcd, the request is dropped if a watcher is catching
    * up or has not started yet, and the client asks again. If events have been sent from a batch
-   * that is still being noted, the request keeps waiting.
+   * that the hub is still processing, the request keeps waiting.
    */
   private void beginSweep() {
     long revision = hub.revision();

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * send, and the fields of {@link Watcher} that several threads use.
  *
  * <p>Everything is guarded by one lock, held for a few operations on arrays. Adding an item wakes
- * the stream, unless it was woken already since its queue was last empty. So a stream whose client
- * does not read costs one revision number per event and nothing else.
+ * the stream, unless it was woken already since its queue was last empty. So while a client does
+ * not read, its stream is not woken again, and only one revision number is stored per event.
  */
 @ThreadSafe
 final class StreamInbox {
@@ -25,14 +25,14 @@ final class StreamInbox {
    * @param to the revision up to which the watcher is catching up
    * @param noted the revisions with events for the watcher from {@code to} on
    */
-  @SuppressWarnings("ArrayRecordComponent") // A value belongs to one reader and is never compared.
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
   record PendingEvents(@Nullable WatchBatch fetched, long to, long[] noted) {}
 
   /**
    * The data that has not been sent to the client yet.
    *
    * @param slowWatchers the watchers that are catching up on history
-   * @param revisions the revisions that are noted for the other watchers; a watcher of the whole
+   * @param revisions the revisions that are queued for the other watchers; a watcher of the whole
    *     key space counts as one revision
    */
   record Backlog(int slowWatchers, long revisions) {}
@@ -53,8 +53,8 @@ final class StreamInbox {
   private volatile boolean identified;
   private volatile boolean accessChanged;
   private boolean closed;
-  // The watcher of this stream whose events the catch-up lane reads, or has read and not handed
-  // over.
+  // The watcher of this stream for which the catch-up lane is reading events, or holds events that
+  // the stream has not yet consumed.
   private @Nullable Watcher fetching;
   // The number of watchers that the catch-up lane is reading for or will read for. They are not in
   // the queue.
@@ -85,7 +85,10 @@ final class StreamInbox {
     }
   }
 
-  /** Whether the stream has a signal to take: one of the following three methods returns true. */
+  /**
+   * Whether a signal is pending, which means that one of the following three methods would return
+   * true.
+   */
   boolean isSignalled() {
     return ticked || identified || accessChanged;
   }
@@ -131,8 +134,9 @@ final class StreamInbox {
   }
 
   /**
-   * Whether the stream can only wait for the catch-up lane to read events for {@code watcher}. If
-   * so, the result wakes the stream, and so does any other item.
+   * Parks the stream if it has nothing to do but wait for the catch-up lane to read events for
+   * {@code watcher}, and returns whether it is parked. The result of the read, or any other item,
+   * wakes the stream.
    */
   boolean parkWhileFetching(Watcher watcher) {
     synchronized (lock) {
@@ -177,7 +181,7 @@ final class StreamInbox {
   /**
    * Puts a watcher back into the queue if it has more to send.
    *
-   * @return whether it has been sent everything up to {@code revision}
+   * @return whether the watcher has been sent all events up to {@code revision}
    */
   boolean settle(Watcher watcher, long revision) {
     long present = statePublisher.state().revision();
@@ -213,7 +217,10 @@ final class StreamInbox {
     }
   }
 
-  /** The read for a watcher that blocks its whole stream; it does not wait for other reads. */
+  /**
+   * Creates the catch-up read for a watcher that all other messages of the stream wait for. This
+   * read does not wait for the stream's other reads.
+   */
   CatchUp.Reading readingFor(Watcher watcher, long limit) {
     synchronized (lock) {
       long to = Math.min(watcher.liveFrom - 1, limit);
@@ -254,7 +261,7 @@ final class StreamInbox {
     }
   }
 
-  /** Starts a watcher. Under the hub's lock. */
+  /** Starts a watcher. Called under the hub's lock. */
   void begin(Watcher watcher, long revision) {
     synchronized (lock) {
       watcher.begin(revision);
@@ -268,7 +275,7 @@ final class StreamInbox {
     }
   }
 
-  // Any thread.
+  // Any thread may call the following methods.
 
   /** The data that is currently waiting to be sent to the client. */
   Backlog backlog() {

@@ -54,8 +54,8 @@ final class StreamRequests {
   }
 
   /**
-   * Creates a watcher; with access control, after the caller has been authenticated. The stream has
-   * charged the memory of the watcher already, and a refusal releases it.
+   * Creates a watcher; if authentication is enabled, the caller is authenticated first. The stream
+   * has already reserved the watcher's memory, and a refusal releases that memory.
    */
   void create(WatchRequest request) {
     if (request.startRevision() < 0) {
@@ -78,7 +78,8 @@ final class StreamRequests {
             if (callers.view() == view) {
               createAs(identity, request);
             } else {
-              // The users have changed meanwhile, so the identity would be rejected as outdated.
+              // Users or roles have changed meanwhile, so the identity would be rejected as
+              // outdated. Authenticate the caller again.
               create(request);
             }
           }
@@ -130,7 +131,10 @@ final class StreamRequests {
     }
   }
 
-  /** The range to watch. An empty key stands for the smallest one, also for permissions. */
+  /**
+   * The range to watch. An empty key stands for the smallest possible key, in permission checks
+   * too.
+   */
   private static KeyRange rangeOf(WatchRequest request) {
     Bytes key = request.key().isEmpty() ? KeyRange.ZERO : request.key();
     return new KeyRange(key, request.rangeEnd());

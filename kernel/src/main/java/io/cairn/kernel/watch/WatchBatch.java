@@ -8,7 +8,7 @@ import java.util.List;
  * The events for a watcher in a range of revisions.
  *
  * @param runs the events to send, none if the watcher needs none of them
- * @param revision the last revision among them
+ * @param revision the revision of the last event
  * @param next the first revision that has not been searched completely
  * @param nextSub how many changes of that revision have been searched
  * @param fragment whether the response continues in a further fragment
@@ -22,7 +22,7 @@ record WatchBatch(
     return new WatchBatch(List.of(), 0, next, 0, false, 0);
   }
 
-  /** A batch that says that compaction has overtaken the watcher. */
+  /** A batch that says that the watcher's next revision has been compacted. */
   static WatchBatch compacted(long compactRevision) {
     return new WatchBatch(List.of(), 0, 0, 0, false, compactRevision);
   }

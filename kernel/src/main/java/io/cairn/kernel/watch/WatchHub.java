@@ -43,9 +43,9 @@ final class WatchHub {
   private final Set<ClientStream> streams = new LinkedHashSet<>();
   private boolean closed;
 
-  // The last revision that has been queued for the watchers. The apply lane writes this field
-  // afterwards. If a thread reads it and then finds a watcher's queue empty, the watcher has no
-  // events up to that revision.
+  // The last revision that has been queued for the watchers. The apply lane writes this field after
+  // it has queued the revision. If a thread reads it and then finds a watcher's queue empty, the
+  // watcher has no events up to that revision.
   private volatile long revision;
 
   // Owned by the apply lane: the state of access control that streams know of.
@@ -123,8 +123,8 @@ final class WatchHub {
   long add(Watcher watcher) {
     synchronized (lock) {
       registry.add(watcher);
-      // A batch that is published but not yet queued is waiting for the lock, and has no revision
-      // above `now`. Later batches are queued later.
+      // The watcher misses no revision above `now`. The hub queues such revisions under this lock,
+      // so it will do so after the watcher is registered.
       long now = statePublisher.state().revision();
       watcher.stream.inbox().begin(watcher, now);
       return now;
@@ -197,7 +197,7 @@ final class WatchHub {
     RecentCursor records = state.recent().from(from);
     if (records == null) {
       // A snapshot from another member was installed, or an entry has written more than is kept in
-      // memory. The changes are not known by key, so every watcher may have events.
+      // memory. The changed keys are not known, so every watcher may have events.
       registry.forEachOfSome(new Gap(from, state.revision(), wakes.streams));
       return;
     }
@@ -208,7 +208,8 @@ final class WatchHub {
   }
 
   /**
-   * Makes watchers catch up on revisions that cannot be noted, and collects the streams to wake.
+   * Makes watchers catch up on revisions whose changed keys are not known, and collects the streams
+   * to wake.
    */
   private record Gap(long from, long to, List<StreamInbox> streams) implements Consumer<Watcher> {
     @Override
@@ -219,7 +220,7 @@ final class WatchHub {
     }
   }
 
-  /** Notes a revision with each watcher, and collects the streams to wake. */
+  /** Queues a revision for each watcher that it receives, and collects the streams to wake. */
   private static final class Wakes implements Consumer<Watcher> {
     private final List<StreamInbox> streams = new ArrayList<>();
     private long revision;

@@ -9,8 +9,8 @@ import io.cairn.kernel.options.KernelOptions;
  * @param progressMillis the interval of progress notifications
  * @param electionMillis the interval at which streams that require a leader are checked
  * @param fragmentBytes the encoded size from which a response is split for a watcher that allows it
- * @param catchUpBytes the bound of events that were read from the engine and not yet taken by their
- *     streams
+ * @param catchUpBytes the memory limit for events that were read from the engine and not yet
+ *     consumed by their streams
  */
 public record WatchOptions(
     int progressMillis, int electionMillis, int fragmentBytes, long catchUpBytes) {
@@ -22,7 +22,7 @@ public record WatchOptions(
         watch.progressMillis(),
         options.electionMillis(),
         watch.fragmentBytes(),
-        // Events read from the engine get as much memory as the recent log.
+        // Events read from the engine have the same memory limit as the recent log.
         options.memory().recentBytes());
   }
 }

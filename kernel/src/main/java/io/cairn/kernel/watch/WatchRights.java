@@ -33,8 +33,8 @@ final class WatchRights {
   private @Nullable AccessView settled;
 
   /**
-   * The identity of the caller; null if every watcher so far was created while access control was
-   * off.
+   * The identity of the caller; null if every watcher so far was created while authentication was
+   * disabled.
    */
   private @Nullable Identity identity;
 
@@ -48,7 +48,10 @@ final class WatchRights {
     this.caller = caller;
   }
 
-  /** The state of access control if watchers have to be checked again, else null. */
+  /**
+   * Returns the current state of access control if it has changed since the watchers were last
+   * checked; otherwise null.
+   */
   @SuppressWarnings(
       "ReferenceEquality") // Views are immutable, so the same view gives the same result.
   @Nullable AccessView unsettled() {
@@ -61,14 +64,14 @@ final class WatchRights {
     settled = view;
   }
 
-  /** Records that a watcher is created on behalf of {@code known}. */
+  /** Records that a watcher is created on behalf of the identity {@code known}. */
   void identified(Identity known) {
     identity = new Identity(known.user(), Long.MAX_VALUE, known.roles());
     user = caller.token() == null ? null : find(callers.view(), known.user());
   }
 
   /**
-   * Authenticates the caller of watchers that were created while access control was off.
+   * Authenticates the caller of watchers that were created while authentication was disabled.
    *
    * @param whenKnown runs on any thread when the caller is known, if that does not happen at once
    * @return false if authentication is still in progress

@@ -7,14 +7,14 @@ import io.cairn.spi.store.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range that a client watches, and the position up to which it has been sent.
+ * A range that a client watches, and the position up to which its events have been sent.
  *
  * <p>Everything below {@link #next} has been sent. While {@code next < liveFrom} the watcher is
  * catching up, and the revisions between the two are searched. From {@link #liveFrom} on, the apply
- * lane notes the numbers of the revisions that have events for it. It notes at most {@link
- * #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the numbers are
- * dropped and the watcher catches up again. For a watcher of the whole key space no numbers are
- * noted: every published revision has events for it.
+ * lane queues ("notes") the numbers of the revisions that have events for the watcher. It notes at
+ * most {@link #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the
+ * numbers are dropped and the watcher catches up again. For a watcher of the whole key space no
+ * numbers are noted: every published revision has events for it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
  */
@@ -26,7 +26,7 @@ final class Watcher {
   private static final int WATCHER_BYTES = 448;
 
   /**
-   * The minimum length of the array of noted revisions. Its memory is included in {@link
+   * The minimum length of the array of queued revisions. Its memory is included in {@link
    * #WATCHER_BYTES}.
    */
   private static final int NOTED_MIN = 4;
@@ -74,7 +74,7 @@ final class Watcher {
   private long[] noted = NOTHING_NOTED;
   private int notedFirst;
   private int notedCount;
-  // The first noted revision that was dropped; 0 if none was.
+  // The first queued revision that was dropped from the queue; 0 if none was.
   private long forgottenFrom;
   private long newestNoted;
 
@@ -87,14 +87,17 @@ final class Watcher {
   int nextSub;
 
   /**
-   * Whether compaction has overtaken the watcher. It then remains only until the client cancels it.
+   * Whether the watcher's next revision has been compacted. The watcher then stays registered only
+   * until the client cancels it.
    */
   boolean compacted;
 
   /** Whether the watcher was sent events since the last tick of the progress timer. */
   boolean sentSinceTick;
 
-  /** Whether the watcher is due a progress notification, unless it has events to send. */
+  /**
+   * Whether the watcher should get a progress notification, provided that it has no events to send.
+   */
   boolean progressDue;
 
   Watcher(ClientStream stream, long id, KeyRange range, WatchRequest request) {
@@ -115,7 +118,7 @@ final class Watcher {
     return WATCHER_BYTES + request.key().length() + request.rangeEnd().length();
   }
 
-  /** A copy of {@code request} that does not keep the message from which it was decoded. */
+  /** A copy of {@code request} that does not keep the buffer of the decoded message in memory. */
   static WatchRequest compact(WatchRequest request) {
     return new WatchRequest(
         request.key().compact(),
@@ -129,7 +132,7 @@ final class Watcher {
         request.fragment());
   }
 
-  /** Whether every event is sent in the form that the recent log has. */
+  /** Whether the watcher gets every event unchanged, exactly as the recent log stores it. */
   boolean takesUnfilteredEvents() {
     return watchesEverything && !selection.noPut && !selection.noDelete && !prevKv;
   }
@@ -180,12 +183,12 @@ final class Watcher {
     return true;
   }
 
-  /** How many revisions are noted. */
+  /** The number of queued revisions. */
   int notedCount() {
     return notedCount;
   }
 
-  /** Whether noted revisions were dropped, so that the watcher has to catch up. */
+  /** Whether queued revisions were dropped, so that the watcher has to catch up. */
   boolean hasForgotten() {
     return forgottenFrom != 0;
   }
@@ -197,13 +200,13 @@ final class Watcher {
   }
 
   /**
-   * Drops the noted revisions and catches up on everything published up to {@code revision}
-   * instead. On the stream's thread.
+   * Drops the queued revisions, and makes the watcher search the history up to {@code revision}
+   * instead. Called on the stream's thread.
    */
   void catchUpTo(long revision) {
     if (next >= liveFrom) {
-      // The watcher was live, so there are no events for it before the first noted revision. A
-      // revision that was sent in part is still noted, and continues at its position.
+      // The watcher was live, so it has no events before the first queued revision. A partly sent
+      // revision is still queued, and sending resumes where it stopped.
       long from = forgottenFrom != 0 ? forgottenFrom : notedCount > 0 ? notedAt(0) : next;
       next = Math.max(next, from);
     }
@@ -212,7 +215,7 @@ final class Watcher {
     liveFrom = Math.max(liveFrom, revision + 1);
   }
 
-  /** The noted revisions up to {@code limit}, in a new array. */
+  /** The queued revisions up to {@code limit}, in a new array. */
   long[] copyNoted(long limit) {
     int count = notedCount;
     while (count > 0 && notedAt(count - 1) > limit) {
@@ -225,7 +228,7 @@ final class Watcher {
     return copy;
   }
 
-  /** Drops the noted revisions below {@code revision}. */
+  /** Drops the queued revisions below {@code revision}. */
   void dropNotedBelow(long revision) {
     while (notedCount > 0 && notedAt(0) < revision) {
       notedFirst = (notedFirst + 1) & (noted.length - 1);
@@ -248,7 +251,7 @@ final class Watcher {
     return noted[(notedFirst + i) & (noted.length - 1)];
   }
 
-  /** Clears the noted revisions, and releases their array if it is large. */
+  /** Clears the queued revisions, and releases their array if it is large. */
   void clearNoted() {
     notedFirst = 0;
     notedCount = 0;

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watchers of the same range, in no order. Each knows its slot, so that it is removed in constant
- * time. Guarded by the hub's lock.
+ * Watchers of the same range, in no order. Each watcher stores its array position, so that it can
+ * be removed in constant time. Guarded by the hub's lock.
  */
 final class WatcherGroup {
   private @Nullable Watcher[] members = new Watcher[1];

@@ -3,9 +3,9 @@
  * Watches: sends clients all changes of their ranges, in order.
  *
  * <p>A watcher is a range, filters and the next revision to send. No encoded events are queued for
- * it: the apply lane notes revision <em>numbers</em> with the watchers that have events ({@link
- * io.cairn.kernel.watch.WatchHub}), and wakes their streams; a stream, on its own thread and at its
- * client's pace, builds messages from slices of the recent log ({@link
+ * it: the apply lane queues ("notes") revision <em>numbers</em> for the watchers that have events
+ * ({@link io.cairn.kernel.watch.WatchHub}), and wakes their streams; a stream, on its own thread
+ * and at its client's pace, builds messages from slices of the recent log ({@link
  * io.cairn.kernel.watch.StreamDelivery}). Records that have left memory are read by one lane for
  * all streams ({@link io.cairn.kernel.watch.CatchUp}).
  *

@@ -26,7 +26,8 @@ import java.util.List;
  * <p>Requests never wait for the log. Records are dropped when the disk is full or slower than the
  * requests. Dropped records are counted, logged, and reported in the next line that is written.
  *
- * <p>The queue is bounded in bytes. Each {@link Priority} may fill the queue only up to its own threshold, so the space above that threshold stays free for more important records.
+ * <p>The queue is bounded in bytes. Each {@link Priority} may fill the queue only up to its own
+ * threshold, so the space above that threshold stays free for more important records.
  */
 @ThreadSafe
 public final class AuditLog implements MetricSource, AutoCloseable {

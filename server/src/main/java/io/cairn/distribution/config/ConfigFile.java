@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads etcd's configuration file: YAML, and therefore JSON too.
  *
- * <p>Keys are the names of options, without regard to case; a null value keeps the default, and durations are numbers of nanoseconds. Unknown keys are ignored with a warning, because a member must be able to start with the file of another release. However, a key that resembles a security setting is refused, because a mistyped {@code cert-file} must not leave the member unprotected.
+ * <p>Keys are the names of options, without regard to case; a null value keeps the default, and
+ * durations are numbers of nanoseconds. Unknown keys are ignored with a warning, because a member
+ * must be able to start with the file of another release. However, a key that resembles a security
+ * setting is refused, because a mistyped {@code cert-file} must not leave the member unprotected.
  */
 final class ConfigFile {
   /** Options that cannot be set in a file. */

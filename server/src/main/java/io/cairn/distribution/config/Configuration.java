@@ -230,7 +230,8 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Resolves options that have no effect in this configuration. As in etcd, an error in them does not prevent the start.
+   * Resolves options that have no effect in this configuration. As in etcd, an error in them does
+   * not prevent the start.
    *
    * @param why the reason that they are not used, for the warning
    * @return {@code fallback} if they are invalid

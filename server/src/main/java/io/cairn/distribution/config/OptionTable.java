@@ -50,7 +50,8 @@ final class OptionTable {
   /**
    * Collects the options.
    *
-   * @throws PluginException if a plugin declares an option that already exists, or an invalid default
+   * @throws PluginException if a plugin declares an option that already exists, or an invalid
+   *     default
    */
   OptionTable(Plugins plugins) {
     this.plugins = plugins;

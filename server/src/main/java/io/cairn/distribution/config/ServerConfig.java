@@ -75,7 +75,8 @@ public record ServerConfig(
    * @param strictReconfiguration whether changes that endanger the quorum are refused
    * @param learnersMax how many learners there may be
    * @param forceNew whether the member removes all others and continues alone
-   * @param leaseCheckpoints whether the leader periodically records the remaining TTL of leases with a long TTL
+   * @param leaseCheckpoints whether the leader periodically records the remaining TTL of leases
+   *     with a long TTL
    * @param corruptionAlarms whether an alarm blocks writes when members have different data
    * @param dialsFromAdvertisedAddress whether connections to other members come from the address
    *     that the advertised peer URLs name

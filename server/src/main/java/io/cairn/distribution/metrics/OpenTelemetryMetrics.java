@@ -24,7 +24,8 @@ import java.util.Set;
 /**
  * Publishes the metrics of a server through OpenTelemetry's API, under the same names.
  *
- * <p>Counters and gauges are read when the SDK collects. The API has no asynchronous histograms, so each later histogram value is also recorded in an OpenTelemetry histogram when it is observed.
+ * <p>Counters and gauges are read when the SDK collects. The API has no asynchronous histograms, so
+ * each later histogram value is also recorded in an OpenTelemetry histogram when it is observed.
  *
  * <p>Several servers may publish to one SDK, so every value carries the name of its member.
  */

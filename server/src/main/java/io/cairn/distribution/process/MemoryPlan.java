@@ -13,10 +13,10 @@ import io.cairn.kernel.options.KernelOptions;
  * @param unflushedBytes how much published state may wait for the engine
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the bytes of proposals that may wait for the log or for applying; beyond that
- *     proposals are refused. Each proposal takes twice its size, because its request also stays in memory. Large requests wait before they are proposed, and take at most the same
- *     amount
- * @param waitingProposals the limit on the number of waiting proposals, which matters for small proposals: each client call
- *     takes {@link #CALL_BYTES}
+ *     proposals are refused. Each proposal takes twice its size, because its request also stays in
+ *     memory. Large requests wait before they are proposed, and take at most the same amount
+ * @param waitingProposals the limit on the number of waiting proposals, which matters for small
+ *     proposals: each client call takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network
  *     buffers. The value cache shrinks to provide this memory
  * @param dataBytesMax the largest quota that memory permits; {@link Long#MAX_VALUE} if the data is

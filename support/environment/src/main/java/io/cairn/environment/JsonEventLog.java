@@ -22,7 +22,8 @@ import java.util.Map;
  * level}, {@code ts}, {@code caller}, {@code msg} and then the event's fields, or the same values
  * as tab-separated columns.
  *
- * <p>Each message is written at most a hundred times a second, and beyond that only every hundredth occurrence is written, so that a repeated failure does not fill the disk.
+ * <p>Each message is written at most a hundred times a second, and beyond that only every hundredth
+ * occurrence is written, so that a repeated failure does not fill the disk.
  */
 @ThreadSafe
 public final class JsonEventLog implements AdjustableLog {

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the slow steps of one handshake on other threads, and delays the end-of-input event meanwhile. This handler precedes the TLS handler in the pipeline.
+ * Runs the slow steps of one handshake on other threads, and delays the end-of-input event
+ * meanwhile. This handler precedes the TLS handler in the pipeline.
  *
  * <p>With TLS 1.3 a client can send its request and close its sending side while the server still
  * verifies its certificate. The end of the input would close the connection before the request has

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Threads for the slow steps of handshakes: signatures and name look-ups.
  *
- * <p>Each kind of connection has its own threads, so that slow DNS look-ups for members do not delay clients. There are only a few threads, so that processors remain free for requests when all clients reconnect at once. The threads exit when they are idle.
+ * <p>Each kind of connection has its own threads, so that slow DNS look-ups for members do not
+ * delay clients. There are only a few threads, so that processors remain free for requests when all
+ * clients reconnect at once. The threads exit when they are idle.
  *
  * <p><b>Bound.</b> A queued step is withdrawn when its connection closes. So the queue holds at
  * most one step per open connection, and nothing is signed for a client that has given up.

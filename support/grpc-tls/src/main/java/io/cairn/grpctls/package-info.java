@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * TLS for gRPC connections on Netty, shared by the listener for clients and the network
- * between members.
+ * TLS for gRPC connections on Netty, shared by the listener for clients and the network between
+ * members.
  *
  * <p>A {@code TlsGate} precedes gRPC on accepted connections and a {@code TlsDialer} on outgoing
  * ones. gRPC sees a connection only after a successful handshake. Handshakes compute on separate

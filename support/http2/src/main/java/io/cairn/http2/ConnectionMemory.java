@@ -84,8 +84,9 @@ public final class ConnectionMemory {
    * connections could allocate many times the limit in that one turn.
    *
    * <p>Once a client has closed its side, the epoll transport reads to the end of the input without
-   * asking whether to continue. At one byte per read, that would block the loop for minutes. Such a client
-   * gets one more read, which is enough for a small request, and then its input counts as ended.
+   * asking whether to continue. At one byte per read, that would block the loop for minutes. Such a
+   * client gets one more read, which is enough for a small request, and then its input counts as
+   * ended.
    */
   private static final class PacedReads extends AdaptiveRecvByteBufAllocator {
     /** Null while the channel has no account. */

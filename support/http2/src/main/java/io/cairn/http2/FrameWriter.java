@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Writes the frames of a connection in sequence. All responses of one turn of the event loop share
  * one buffer and one system call.
  *
- * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. All other frames are responses to frames of the peer. To bound them, reading pauses while more than {@link #UNSENT_BYTES_MAX} bytes are unsent. All
- * buffers are charged to the connection.
+ * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. All other frames are responses to
+ * frames of the peer. To bound them, reading pauses while more than {@link #UNSENT_BYTES_MAX} bytes
+ * are unsent. All buffers are charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class FrameWriter {

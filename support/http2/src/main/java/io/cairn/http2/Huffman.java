@@ -6,7 +6,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 /**
  * Decodes the Huffman code of header strings (RFC 7541, 5.2 and appendix B).
  *
- * <p>The code is canonical: codes count upwards in the order of length, then of symbol. So the code lengths define the whole code. To decode a symbol, the decoder finds the shortest length whose limit is greater than the next 32 bits of input. Letters and digits have five to eight bits, so decoding one takes at most four comparisons.
+ * <p>The code is canonical: codes count upwards in the order of length, then of symbol. So the code
+ * lengths define the whole code. To decode a symbol, the decoder finds the shortest length whose
+ * limit is greater than the next 32 bits of input. Letters and digits have five to eight bits, so
+ * decoding one takes at most four comparisons.
  */
 final class Huffman {
   private static final int BITS_MIN = 5;
