@@ -94,8 +94,8 @@ final class CommandExecution {
       }
       case Compaction(var compaction) -> {
         refuseWhileCorrupt();
-        // The member's own compactions have no identity. Clients' compactions were checked before
-        // they were proposed.
+        // The member's own compactions have no identity. Anonymous clients were checked before
+        // their compactions were proposed.
         if (!identity.equals(Identity.ANONYMOUS)) {
           refuse(Permissions.rejectionToAdminister(registries.access().view(), identity));
         }

@@ -9,7 +9,7 @@ public enum JoinMode {
   MANUAL(0),
   /** The member admits others while it leads. As a learner, it asks for its own promotion. */
   VOTER(1),
-  /** The member admits others while it leads. As a learner, it stays a learner. */
+  /** The member admits others while it leads. If it is a learner, it does not ask for promotion. */
   LEARNER(2);
 
   /** The number in a {@link ClusterDescription}. */

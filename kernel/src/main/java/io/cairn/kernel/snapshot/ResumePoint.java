@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param last the last record that has arrived
  */
 record ResumePoint(long cluster, long sender, long compactRevision, long revision, Bytes last) {
-  /** The encoding for the sender, which the receiver also stores. */
+  /** Encodes this position. The receiver stores the result and passes it to the sender. */
   Bytes encode() {
     return new PartWriter(PartFormat.VERSION)
         .add(cluster)

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 final class SimulatedDirectory {
-  /**
-   * The segment size from which later records prove that the segment's first records were durable.
-   */
+  /** Once a segment has this size, its later records prove that its first records were durable. */
   private static final int COVERED_BYTES = 4_000;
 
   private final String name;

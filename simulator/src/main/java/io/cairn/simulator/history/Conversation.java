@@ -24,7 +24,7 @@ public record Conversation(int client, long member, List<Said> messages) {
   public enum Kind {
     /** A watcher was created. */
     CREATED,
-    /** Events whose last revision is complete. */
+    /** A message that carries all remaining events of its last revision. */
     EVENTS,
     /** Events whose last revision continues in the next message. */
     FRAGMENT,

@@ -63,7 +63,7 @@ final class SharedOptions {
         .build();
   }
 
-  /** Refuses arguments without one of these options, with the message of etcd's tools. */
+  /** Fails if any of these options is missing. The message is that of etcd's tools. */
   static void require(ParseResult arguments, String... names) throws ToolException {
     String missing =
         List.of(names).stream()

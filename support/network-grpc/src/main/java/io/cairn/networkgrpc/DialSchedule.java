@@ -61,7 +61,7 @@ final class DialSchedule {
     advertised = urls;
   }
 
-  /** Makes the first URL the next one. */
+  /** Makes the next attempt dial the first URL. */
   void rewind() {
     next = 0;
   }
