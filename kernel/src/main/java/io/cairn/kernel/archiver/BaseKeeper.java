@@ -163,7 +163,7 @@ final class BaseKeeper {
         : Optional.empty();
   }
 
-  private void beginBase(String reason) {
+  private void beginBase(String reason) throws IOException {
     sources.context().log().info("uploading a base to the archive", field("reason", reason));
     BaseUpload begun =
         new BaseUpload(sources, new SegmentWriter(timeline, options.objectBytes(), rng));

@@ -46,10 +46,14 @@ final class BaseUpload implements AutoCloseable {
   private long millis;
   private long progressNanos;
 
-  BaseUpload(ArchiveSources sources, SegmentWriter out) {
+  BaseUpload(ArchiveSources sources, SegmentWriter out) throws IOException {
     this.sources = sources;
     this.out = out;
-    this.snapshot = sources.snapshots().send(Bytes.EMPTY);
+    try {
+      this.snapshot = sources.snapshots().send(Bytes.EMPTY);
+    } catch (IllegalStateException e) {
+      throw new IOException("cannot begin a base, because " + e.getMessage(), e);
+    }
     this.progressNanos = sources.context().time().nanos();
     out.begin(sources.wallMillis());
   }
