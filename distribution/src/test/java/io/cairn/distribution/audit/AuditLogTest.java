@@ -137,7 +137,7 @@ final class AuditLogTest {
     assertThat(logged)
         .singleElement()
         .asString()
-        .contains("WARN dropped audit records", Integer.toString(10_000 - kept));
+        .contains("WARN the audit queue is full", Integer.toString(10_000 - kept));
   }
 
   @Test
