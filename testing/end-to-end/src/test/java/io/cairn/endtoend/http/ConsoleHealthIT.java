@@ -152,7 +152,7 @@ final class ConsoleHealthIT {
       Files.move(archive, directory.resolve("unmounted"));
       var _ = server.put("/kv/not-archived", "x");
 
-      assertNamed("The leader cannot update the archive.", "in its log");
+      assertNamed("The leader cannot update the archive.", "the leader's log");
       assertThat(browser.text()).contains("restores up to revision 2");
     }
   }
