@@ -150,12 +150,7 @@ final class ComparisonCommand implements Callable<Integer> {
     }
     String usual = members == 1 ? Row.USUAL : Row.OF_CLUSTERS;
     List<Row> rows = Row.parse(rowNames != null ? rowNames : List.of(usual.split(",", -1)));
-    List<String> remarks = new ArrayList<>();
-    if (!new SlowDiskTrial().of(rows).isEmpty() && Contender.find("strace").isEmpty()) {
-      remarks.add("'slowdisk', which needs strace (Debian: apt-get install strace)");
-      System.err.println("left out: " + remarks.getLast());
-      rows = rows.stream().filter(row -> row.kind() != Row.Kind.SLOWDISK).toList();
-    }
+    
     Settings settings =
         new Settings(
             atLeast("--seconds", seconds, 0.1),
@@ -184,7 +179,7 @@ final class ComparisonCommand implements Callable<Integer> {
     Comparison comparison = new Comparison(etcd, cairns, settings);
     comparison.run(rows, rounds, startRounds);
     circumstances.put("Load average after the run", Machine.load());
-    Report report = new Report(circumstances, remarks, comparison.results);
+    Report report = new Report(circumstances, comparison.results);
     System.out.print(
         backends.isEmpty()
             ? report.markdown()

@@ -59,14 +59,7 @@ final class JoinTrial implements Trial {
             beside.p99Micros(),
             beside.maxMicros(),
             seconds);
-        Sample sample = Sample.requests(beside);
-        results.accept(
-            row,
-            new Sample(
-                beside.p99Micros() / alone.p99Micros(),
-                sample.p99Micros(),
-                sample.cpuMicros(),
-                sample.generatorShare()));
+        results.accept(row, Sample.of(beside.p99Micros() / alone.p99Micros(), beside));
         results.accept(row.time(), Sample.plain(seconds));
         server.stop();
       }

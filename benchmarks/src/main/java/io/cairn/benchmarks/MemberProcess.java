@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -21,23 +22,13 @@ final class MemberProcess {
   private static final long STOP_SECONDS_MAX = 60;
   private static final int LOG_LINES = 20;
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-  private static final List<String> SLOW_SYNC =
-      List.of(
-          "strace",
-          "-f",
-          "--seccomp-bpf",
-          "-o",
-          "/dev/null",
-          "-e",
-          "trace=fsync,fdatasync",
-          "-e",
-          "inject=fsync,fdatasync:delay_exit=5000");
+  
 
   private final Contender contender;
   private final String name;
   private final Path folder;
   private final String schema;
-  private final boolean slowSync;
+  private final @Nullable SlowDisk disk;
   private final InetSocketAddress endpoint;
   private final int peerPort;
   private final @Nullable DelayingRelay relay;
@@ -46,16 +37,16 @@ final class MemberProcess {
   /**
    * Prepares a member without starting it.
    *
-   * @param slowSync adds 5 ms to every sync of a file
+   * @param syncDelay the time that is added to every sync of a file
    * @param roundTrip the time that is added to a round trip from another member
    */
-  MemberProcess(Contender contender, String name, Path parent, boolean slowSync, Duration roundTrip)
+  MemberProcess(Contender contender, String name, Path parent, Duration syncDelay, Duration roundTrip)
       throws IOException {
     this.contender = contender;
     this.name = name;
     this.folder = Files.createDirectory(parent.resolve(name));
     this.schema = PostgresLog.schemaOf(parent);
-    this.slowSync = slowSync;
+    this.disk = syncDelay.isZero() ? null : new SlowDisk(syncDelay);
     try (ServerSocket client = new ServerSocket(0, 1, LOOPBACK);
         ServerSocket peer = new ServerSocket(0, 1, LOOPBACK)) {
       this.endpoint = new InetSocketAddress(LOOPBACK, client.getLocalPort());
@@ -93,7 +84,12 @@ final class MemberProcess {
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-    process = builder.start();
+    process = disk == null ? builder.start() : disk.start(builder);
+  }
+
+  /** Changes the delay of a member that was prepared with a slow disk. */
+  void delaySyncsBy(Duration delay) {
+    Objects.requireNonNull(disk).delayBy(delay);
   }
 
   /** Fails if the process has exited. */
@@ -108,7 +104,7 @@ final class MemberProcess {
   void terminate() {
     Process running = process;
     if (running != null) {
-      servers(running).forEach(ProcessHandle::destroy);
+      running.destroy();
     }
   }
 
@@ -140,7 +136,7 @@ final class MemberProcess {
   /** The processes to measure. */
   List<Long> pids() {
     Process running = process;
-    return running == null ? List.of() : servers(running).stream().map(ProcessHandle::pid).toList();
+    return running == null ? List.of() : List.of(running.pid());
   }
 
   /** Returns an exception whose message includes the end of the member's log. */
@@ -153,7 +149,7 @@ final class MemberProcess {
 
   private List<String> command(String cluster, boolean existing) {
     String client = "http://127.0.0.1:" + endpoint.getPort();
-    List<String> command = new ArrayList<>(slowSync ? SLOW_SYNC : List.of());
+    List<String> command = new ArrayList<>();
     command.add(contender.program().toString());
     command.addAll(List.of("--name", name, "--data-dir", data().toString()));
     command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
@@ -169,10 +165,7 @@ final class MemberProcess {
     return command;
   }
 
-  /** The process itself, or the process that strace has started. */
-  private List<ProcessHandle> servers(Process running) {
-    return slowSync ? running.children().toList() : List.of(running.toHandle());
-  }
+  
 
   private Path log() {
     return folder.resolve("log");

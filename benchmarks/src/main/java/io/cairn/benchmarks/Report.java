@@ -3,7 +3,6 @@ package io.cairn.benchmarks;
 
 import io.cairn.benchmarks.Row.Unit;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -11,9 +10,8 @@ import java.util.Map;
  * The output of a comparison.
  *
  * @param circumstances the conditions of the measurement, in order
- * @param remarks what was left out, and why
  */
-record Report(Map<String, String> circumstances, List<String> remarks, Results results) {
+record Report(Map<String, String> circumstances, Results results) {
   private static final String TABLE =
       "\n| row | what | n | etcd | Cairn | ratio | p99 ratio | CPU us/request etcd / Cairn"
           + " | CPU ratio | generator |\n|---|---|--:|--:|--:|--:|--:|--:|--:|--:|\n";
@@ -33,9 +31,7 @@ record Report(Map<String, String> circumstances, List<String> remarks, Results r
     StringBuilder text = new StringBuilder();
     circumstances.forEach(
         (name, value) -> text.append("- ").append(name).append(": ").append(value).append('\n'));
-    for (String remark : remarks) {
-      text.append("- Left out: ").append(remark).append('\n');
-    }
+    
     return text.toString();
   }
 
@@ -77,7 +73,6 @@ record Report(Map<String, String> circumstances, List<String> remarks, Results r
     }
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("circumstances", circumstances);
-    all.put("remarks", remarks);
     all.put("rows", lines);
     all.put("samples", results.samples());
     return all;

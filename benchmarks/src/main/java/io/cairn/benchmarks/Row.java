@@ -61,6 +61,7 @@ record Row(Kind kind, int size, int inFlight) {
     COLD(Unit.PER_SECOND, true, true, "range after restart, each key once"),
     PAGE(Unit.PER_SECOND, true, true, "page of many keys"),
     SLOWDISK(Unit.PER_SECOND, false, true, "put, disk with 5 ms sync"),
+    BADDISK(Unit.SHARE, false, true, "median put if the leader's disk takes 50 ms / 5 ms"),
     USERPUT(Unit.SHARE, false, true, "put with users / put without"),
     USERGET(Unit.SHARE, false, true, "get with users / get without"),
     LOGINS(Unit.SHARE, true, true, "p99 of put while this many clients log in / alone"),

@@ -32,7 +32,8 @@ record Sample(double value, double p99Micros, double cpuMicros, double generator
     return new Sample(value, Double.NaN, Double.NaN, Double.NaN);
   }
 
-  private static Sample of(double value, LoadResult result) {
+  /** A sample of {@code value}, with the latency and processor time of a load. */
+  static Sample of(double value, LoadResult result) {
     return new Sample(
         value, result.p99Micros(), result.serverCpuMicros(), result.generatorCpuShare());
   }

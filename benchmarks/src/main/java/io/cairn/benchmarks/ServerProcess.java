@@ -59,27 +59,27 @@ final class ServerProcess implements AutoCloseable {
   private volatile @Nullable MemberProcess joiner; // The shutdown hook also reads this field.
   private @Nullable String token; // The token of the load's user, while authentication is enabled.
 
-  private ServerProcess(Contender contender, Trial.Settings settings, boolean slowSync)
+  private ServerProcess(Contender contender, Trial.Settings settings, Duration syncDelay)
       throws IOException {
     this.contender = contender;
     this.folder =
         Files.createTempDirectory(settings.folder(), "comparison-" + contender.name() + "-");
     this.roundTrip = settings.roundTrip();
     for (int i = 0; i < settings.members(); i++) {
-      members.add(new MemberProcess(contender, "m" + i, folder, slowSync, roundTrip));
+      members.add(new MemberProcess(contender, "m" + i, folder, syncDelay, roundTrip));
     }
     Runtime.getRuntime().addShutdownHook(guard);
   }
 
   /** Prepares a server without starting it. */
   static ServerProcess prepare(Contender contender, Trial.Settings settings) throws IOException {
-    return new ServerProcess(contender, settings, false);
+    return new ServerProcess(contender, settings, Duration.ZERO);
   }
 
-  /** Prepares a server on which every sync of a file takes 5 ms longer. */
-  static ServerProcess prepareWithSlowSync(Contender contender, Trial.Settings settings)
+  /** Prepares a server on which every sync of a file takes {@code delay} longer. */
+  static ServerProcess prepareWithSlowSync(Contender contender, Trial.Settings settings, Duration delay)
       throws IOException {
-    return new ServerProcess(contender, settings, true);
+    return new ServerProcess(contender, settings, delay);
   }
 
   /**
@@ -113,6 +113,11 @@ final class ServerProcess implements AutoCloseable {
    */
   LoadResult load(Workload workload, double warmSeconds, double seconds) throws IOException {
     return load(List.of(leader().endpoint()), workload, warmSeconds, seconds);
+  }
+
+  /** Runs a load against one member, whether it leads or not. */
+  LoadResult load(MemberProcess member, Workload workload, double warmSeconds, double seconds) throws IOException {
+    return load(List.of(member.endpoint()), workload, warmSeconds, seconds);
   }
 
   /** Runs a load that is spread evenly over all members. */
@@ -157,7 +162,7 @@ final class ServerProcess implements AutoCloseable {
    */
   double join() throws IOException, InterruptedException {
     long begun = System.nanoTime();
-    MemberProcess added = new MemberProcess(contender, "joiner", folder, false, roundTrip);
+    MemberProcess added = new MemberProcess(contender, "joiner", folder, Duration.ZERO, roundTrip);
     byte[] asLearner = Fields.of(ADD_AS_LEARNER, 1);
     byte[] request = concatenated(Fields.of(ADD_PEER_URL, added.peerUrl()), asLearner);
     byte[] answer = askUntilItWorks("/etcdserverpb.Cluster/MemberAdd", request, begun);
@@ -260,7 +265,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** The member that reports itself as leader, or the only member. */
-  private MemberProcess leader() throws IOException {
+  MemberProcess leader() throws IOException {
     if (members.size() == 1) {
       return members.getFirst();
     }

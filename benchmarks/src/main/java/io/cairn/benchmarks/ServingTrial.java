@@ -135,6 +135,7 @@ final class ServingTrial implements Trial {
           COLD,
           PAGE,
           SLOWDISK,
+          BADDISK,
           USERPUT,
           USERGET,
           LOGINS,

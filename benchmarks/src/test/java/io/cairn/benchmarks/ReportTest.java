@@ -24,13 +24,12 @@ final class ReportTest {
     results.add(true, memory, Sample.plain(100));
     results.add(false, memory, Sample.plain(400));
 
-    String table = new Report(Map.of("Date", "today"), List.of("nothing"), results).markdown();
+    String table = new Report(Map.of("Date", "today"), results).markdown();
 
     assertThat(table)
         .isEqualTo(
             """
             - Date: today
-            - Left out: nothing
 
             | row | what | n | etcd | Cairn | ratio | p99 ratio | CPU us/request etcd / Cairn | CPU ratio | generator |
             |---|---|--:|--:|--:|--:|--:|--:|--:|--:|

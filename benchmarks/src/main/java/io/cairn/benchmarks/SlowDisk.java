@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.benchmarks;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Makes every sync of one process take longer. Syncs of different threads overlap, as they do on a
+ * cloud volume.
+ */
+final class SlowDisk {
+  /** How soon the disk's thread notices that the process has exited. */
+  private static final long IDLE_NANOS = 100_000_000;
+
+  private record Sync(long id, long dueNanos) {}
+
+  // Written by the benchmark, and read by the disk's thread.
+  private volatile Duration delay;
+
+  SlowDisk(Duration delay) {
+    this.delay = delay;
+  }
+
+  /** Changes the delay of the syncs that begin from here on. */
+  void delayBy(Duration changed) {
+    delay = changed;
+  }
+
+  /** Starts a process on this disk. A thread delays its syncs until it exits. */
+  Process start(ProcessBuilder builder) throws IOException {
+    CompletableFuture<Process> started = new CompletableFuture<>();
+    Thread.ofPlatform()
+        .name("slow-disk")
+        .daemon()
+        .start(() -> {
+          try (SyncTrap trap = new SyncTrap()) {
+            Process process = builder.start();
+            started.complete(process);
+            delaySyncs(trap, process);
+          } catch (IOException | RuntimeException e) {
+            started.completeExceptionally(e);
+          }
+        });
+    try {
+      return started.join();
+    } catch (CompletionException e) {
+      throw new IOException("cannot start a process on a slow disk: " + e.getCause(), e);
+    }
+  }
+
+  private void delaySyncs(SyncTrap trap, Process process) {
+    Queue<Sync> waiting = new PriorityQueue<>(Comparator.comparingLong(Sync::dueNanos));
+    while (process.isAlive()) {
+      Sync first = waiting.peek();
+      long nanos = first == null ? IDLE_NANOS : first.dueNanos() - System.nanoTime();
+      if (nanos <= 0) {
+        trap.release(waiting.remove().id());
+      } else {
+        trap.await(nanos).ifPresent(id -> waiting.add(new Sync(id, System.nanoTime() + delay.toNanos())));
+      }
+    }
+  }
+}

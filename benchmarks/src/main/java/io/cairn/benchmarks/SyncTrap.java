@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.benchmarks;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * A seccomp filter that stops each {@code fsync} and {@code fdatasync} until it is released. The
+ * filter applies to the thread that installs it, and to the processes that this thread starts
+ * afterwards. Other system calls are not slowed, as they would be under a tracer.
+ *
+ * <p>It needs Linux 5.19 on x86-64 or arm64. The constants are those of seccomp_unotify(2).
+ */
+@SuppressWarnings("restricted")
+final class SyncTrap implements AutoCloseable {
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+  private static final long PR_SET_NO_NEW_PRIVS = 38;
+  private static final long SET_MODE_FILTER = 1;
+  private static final long SPEC_ALLOW = 1 << 2;
+  private static final long NEW_LISTENER = 1 << 3;
+  private static final long WAIT_KILLABLE_RECV = 1 << 5;
+  private static final long NOTIF_RECV = 0xc0502100L;
+  private static final long NOTIF_SEND = 0xc0182101L;
+  private static final int NOTIFICATION_BYTES = 80;
+  private static final long FLAG_CONTINUE = 1;
+  private static final int POLLIN = 1;
+
+  // The filter's instructions and verdicts.
+  private static final int LOAD_WORD = 0x20;
+  private static final int JUMP_IF_EQUAL = 0x15;
+  private static final int RETURN = 0x06;
+  private static final int NOTIFY = 0x7fc00000;
+  private static final int ALLOW = 0x7fff0000;
+
+  /** The numbers of the system calls on one architecture. */
+  private record Calls(
+      int fsync, int fdatasync, int seccomp, int prctl, int ioctl, int ppoll, int close) {}
+
+  private static final Map<String, Calls> CALLS =
+      Map.of(
+          "Linux amd64", new Calls(74, 75, 317, 157, 16, 271, 3),
+          "Linux aarch64", new Calls(82, 83, 277, 167, 29, 73, 57));
+
+  private final Calls calls;
+  private final MethodHandle syscall;
+  private final int listener;
+
+  /** Installs the filter on the calling thread, which keeps it until it ends. */
+  SyncTrap() throws IOException {
+    String system = System.getProperty("os.name") + " " + System.getProperty("os.arch");
+    Calls known = CALLS.get(system);
+    if (known == null) {
+      throw new IOException("syncs cannot be delayed on " + system);
+    }
+    calls = known;
+    Linker linker = Linker.nativeLinker();
+    syscall =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("syscall"),
+            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+            Linker.Option.firstVariadicArg(1));
+    try (Arena arena = Arena.ofConfined()) {
+      long[] filter = {
+        instruction(LOAD_WORD, 0, 0),
+        instruction(JUMP_IF_EQUAL, 2, calls.fsync()),
+        instruction(JUMP_IF_EQUAL, 1, calls.fdatasync()),
+        instruction(RETURN, 0, ALLOW),
+        instruction(RETURN, 0, NOTIFY)
+      };
+      MemorySegment program =
+          arena.allocateFrom(JAVA_LONG, filter.length, arena.allocateFrom(JAVA_LONG, filter).address());
+      long flags = NEW_LISTENER | WAIT_KILLABLE_RECV | SPEC_ALLOW;
+      boolean permitted = call(calls.prctl(), PR_SET_NO_NEW_PRIVS, 1, 0) == 0;
+      listener = permitted ? (int) call(calls.seccomp(), SET_MODE_FILTER, flags, program.address()) : -1;
+    }
+    if (listener < 0) {
+      throw new IOException("the kernel refused the seccomp filter that delays syncs; it needs Linux 5.19");
+    }
+  }
+
+  /** Waits for a sync, and returns its id. The result is empty after the timeout or a signal. */
+  OptionalLong await(long timeoutNanos) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment descriptor = arena.allocateFrom(JAVA_INT, listener, POLLIN);
+      MemorySegment timeout =
+          arena.allocateFrom(JAVA_LONG, timeoutNanos / NANOS_PER_SECOND, timeoutNanos % NANOS_PER_SECOND);
+      MemorySegment notification = arena.allocate(NOTIFICATION_BYTES, Long.BYTES);
+      return call(calls.ppoll(), descriptor.address(), 1, timeout.address()) == 1
+              && call(calls.ioctl(), listener, NOTIF_RECV, notification.address()) == 0
+          ? OptionalLong.of(notification.get(JAVA_LONG, 0))
+          : OptionalLong.empty();
+    }
+  }
+
+  /** Lets a sync run. This does nothing if its process has been killed. */
+  void release(long id) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment response = arena.allocateFrom(JAVA_LONG, id, 0, FLAG_CONTINUE << Integer.SIZE);
+      var _ = call(calls.ioctl(), listener, NOTIF_SEND, response.address());
+    }
+  }
+
+  /** Makes the remaining syncs fail. */
+  @Override
+  public void close() {
+    var _ = call(calls.close(), listener, 0, 0);
+  }
+
+  /** Encodes a {@code sock_filter}. A comparison that holds skips {@code skipped} instructions. */
+  private static long instruction(int code, int skipped, int operand) {
+    return code | (long) skipped << Short.SIZE | (long) operand << Integer.SIZE;
+  }
+
+  private long call(long number, long first, long second, long third) {
+    try {
+      return (long) syscall.invokeExact(number, first, second, third, 0L, 0L);
+    } catch (Throwable e) {
+      throw new IllegalStateException("system call " + number + " could not be made", e);
+    }
+  }
+}
