@@ -64,7 +64,7 @@ final class LauncherTest {
   void methodThatIsCompiledEarlyExists() throws Exception {
     Matcher command =
         Pattern.compile("CompileThresholdScaling,([\\w.]+)::(\\w+),")
-            .matcher(Files.readString(HOME.resolve("lib/server.options")));
+            .matcher(Files.readString(HOME.resolve("lib/java.options")));
 
     assertThat(command.find()).isTrue();
     assertThat(Class.forName(command.group(1)).getDeclaredMethods())
