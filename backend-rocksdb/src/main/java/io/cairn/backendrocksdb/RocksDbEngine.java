@@ -28,6 +28,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /** A database with a column family per table. */
@@ -146,11 +147,27 @@ final class RocksDbEngine implements StorageEngine {
       for (Mutation mutation : mutations) {
         add(mutation);
       }
-      database.write(settings.writes, batch);
+      write();
     } catch (RocksDBException e) {
       throw RocksDbFailures.of("commit", directory, e);
     } finally {
       clearBatch();
+    }
+  }
+
+  /**
+   * Writes the batch. If it has to wait for background writes, their rate limit is lifted until the
+   * next barrier. Otherwise that limit would also bound the speed of a snapshot or a restore.
+   */
+  private void write() throws RocksDBException {
+    try {
+      database.write(settings.writesWithoutStall, batch);
+    } catch (RocksDBException e) {
+      if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+        throw e;
+      }
+      settings.limitBackgroundWrites(false);
+      database.write(settings.writes, batch);
     }
   }
 
@@ -207,6 +224,7 @@ final class RocksDbEngine implements StorageEngine {
         database.flush(settings.flushes, family);
       }
     }
+    settings.limitBackgroundWrites(true);
   }
 
   @Override

@@ -55,6 +55,9 @@ final class RocksDbSettings implements AutoCloseable {
    */
   private static final long BACKGROUND_BYTES_PER_SECOND = 128 << 20;
 
+  /** The rate while the limit is lifted. */
+  private static final long UNLIMITED_BYTES_PER_SECOND = 16L << 30;
+
   private static final long REFILL_MICROS = 10_000;
   private static final int FAIRNESS = 10;
 
@@ -90,8 +93,14 @@ final class RocksDbSettings implements AutoCloseable {
   private final List<AbstractNativeReference> natives = new ArrayList<>();
   private final long writeBufferBytes;
   private final BlockBasedTableConfig blocks;
+  private final RateLimiter limiter;
+
   final DBOptions database;
   final WriteOptions writes;
+
+  /** Makes a write fail as incomplete if it would wait for background work. */
+  final WriteOptions writesWithoutStall;
+
   final FlushOptions flushes;
 
   /**
@@ -117,8 +126,7 @@ final class RocksDbSettings implements AutoCloseable {
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinTopLevelIndexAndFilter(true);
-    RateLimiter limiter =
-        own(new RateLimiter(BACKGROUND_BYTES_PER_SECOND, REFILL_MICROS, FAIRNESS));
+    limiter = own(new RateLimiter(BACKGROUND_BYTES_PER_SECOND, REFILL_MICROS, FAIRNESS));
     database =
         own(new DBOptions())
             .setCreateIfMissing(true)
@@ -141,6 +149,7 @@ final class RocksDbSettings implements AutoCloseable {
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0);
     writes = own(new WriteOptions()).setDisableWAL(true);
+    writesWithoutStall = own(new WriteOptions(writes)).setNoSlowdown(true);
     flushes = own(new FlushOptions()).setWaitForFlush(true).setAllowWriteStall(true);
     merges =
         own(new CompactRangeOptions())
@@ -149,6 +158,11 @@ final class RocksDbSettings implements AutoCloseable {
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
             // A merge can be cancelled only if this flag is set up before it begins.
             .setCanceled(false);
+  }
+
+  /** Applies or lifts the rate limit for background writes. */
+  void limitBackgroundWrites(boolean limited) {
+    limiter.setBytesPerSecond(limited ? BACKGROUND_BYTES_PER_SECOND : UNLIMITED_BYTES_PER_SECOND);
   }
 
   static long writeBufferBytes(long memoryBytesMax) {
