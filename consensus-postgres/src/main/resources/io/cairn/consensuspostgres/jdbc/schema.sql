@@ -13,7 +13,7 @@ CREATE FUNCTION cairn_schema_version() RETURNS integer LANGUAGE sql AS 'SELECT 1
 
 -- The only row. Its lock orders the appends (J1).
 CREATE TABLE head (
-  id              integer PRIMARY KEY DEFAULT 1,
+    id              integer PRIMARY KEY DEFAULT 1,
     cluster         bigint NOT NULL,
     epoch           bigint NOT NULL,
     last_index      bigint NOT NULL,
@@ -40,16 +40,16 @@ CREATE TABLE former_epochs (
 );
 
 CREATE TABLE members (
-  id               bigint PRIMARY KEY,
-  cluster          bigint NOT NULL,
-  boot             bigint NOT NULL DEFAULT -1,
-  run              bigint NOT NULL DEFAULT 0,
-  sequence         bigint NOT NULL DEFAULT 0,
-  held             bigint NOT NULL DEFAULT 0,
-  receipt_sequence bigint NOT NULL DEFAULT 0,
-  receipt_index    bigint NOT NULL DEFAULT 0,
-  receipt_term     bigint NOT NULL DEFAULT 0,
-  seen_at          timestamptz NOT NULL DEFAULT now()
+    id               bigint PRIMARY KEY,
+    cluster          bigint NOT NULL,
+    boot             bigint NOT NULL DEFAULT -1,
+    run              bigint NOT NULL DEFAULT 0,
+    sequence         bigint NOT NULL DEFAULT 0,
+    held             bigint NOT NULL DEFAULT 0,
+    receipt_sequence bigint NOT NULL DEFAULT 0,
+    receipt_index    bigint NOT NULL DEFAULT 0,
+    receipt_term     bigint NOT NULL DEFAULT 0,
+    seen_at          timestamptz NOT NULL DEFAULT now()
 ) WITH (fillfactor = 50);
 
 CREATE TABLE log (
@@ -103,21 +103,21 @@ DECLARE
     b log;
     verdict integer := 0;
     epoch_end bigint := 0; -- A member without an epoch must have seen nothing.
-  read_through bigint;
+    read_through bigint;
     room bigint := p_bytes_max;
 BEGIN
     PERFORM commit_durably();
 
     -- This write makes the commit a proof (J2). It waits for an earlier exchange that is running, and fences the others (J4).
     FOR attempt IN 1..2 LOOP
-    UPDATE members
-    SET boot = p_boot, run = p_run, sequence = p_sequence, held = p_held, seen_at = now(),
-        receipt_sequence = CASE boot WHEN p_boot THEN receipt_sequence ELSE 0 END
-    WHERE id = p_member AND cluster = p_cluster AND (boot < p_boot OR (boot = p_boot AND run = p_run AND sequence < p_sequence))
-    RETURNING * INTO m;
-    EXIT WHEN FOUND;
-    INSERT INTO members (id, cluster) SELECT p_member, cluster FROM head WHERE id = 1 AND cluster = p_cluster ON CONFLICT DO NOTHING;
-  END LOOP;
+        UPDATE members
+            SET boot = p_boot, run = p_run, sequence = p_sequence, held = p_held, seen_at = now(),
+                receipt_sequence = CASE boot WHEN p_boot THEN receipt_sequence ELSE 0 END
+            WHERE id = p_member AND cluster = p_cluster AND (boot < p_boot OR (boot = p_boot AND run = p_run AND sequence < p_sequence))
+            RETURNING * INTO m;
+        EXIT WHEN FOUND;
+        INSERT INTO members (id, cluster) SELECT p_member, cluster FROM head WHERE id = 1 AND cluster = p_cluster ON CONFLICT DO NOTHING;
+    END LOOP;
 
     IF p_count > 0 AND m.id IS NOT NULL THEN
         SELECT * INTO STRICT h FROM head WHERE id = 1 FOR UPDATE;
@@ -134,12 +134,12 @@ BEGIN
             h := begin_epoch();
         END IF;
         IF p_epoch = h.epoch THEN
-      epoch_end := h.last_index;
-    ELSIF p_epoch <> 0 THEN
-      epoch_end := coalesce((SELECT e.last_index FROM former_epochs e WHERE e.epoch = p_epoch), -1);
-    END IF;
-    IF p_seen > epoch_end THEN
-      verdict := 2;
+            epoch_end := h.last_index;
+        ELSIF p_epoch <> 0 THEN
+            epoch_end := coalesce((SELECT e.last_index FROM former_epochs e WHERE e.epoch = p_epoch), -1);
+        END IF;
+        IF p_seen > epoch_end THEN
+            verdict := 2;
         END IF;
     END IF;
 
@@ -150,7 +150,7 @@ BEGIN
                 segment_bytes = segment_bytes + octet_length(p_data) + 80, -- with the row's header and its index entry
                 term = CASE p_if_term WHEN 0 THEN term ELSE term + 1 END,
                 leader = CASE p_if_term WHEN 0 THEN leader ELSE p_leader END
-    WHERE id = 1
+            WHERE id = 1
             RETURNING * INTO h;
         INSERT INTO log VALUES (read_through + 1, h.last_index, h.term, h.segment, p_data);
         UPDATE members SET receipt_sequence = p_sequence, receipt_index = read_through + 1, receipt_term = h.term
@@ -167,7 +167,7 @@ BEGIN
     END IF;
 
     RETURN QUERY SELECT 1, ARRAY[id, run # sequence, held], NULL::bytea FROM members
-  WHERE seen_at > now() - interval '1 minute' ORDER BY id;
+        WHERE seen_at > now() - interval '1 minute' ORDER BY id;
 
     IF room > 0 AND p_held >= h.start_index AND p_held < read_through THEN
         FOR b IN SELECT * FROM log WHERE last_index > p_held AND last_index <= read_through ORDER BY last_index LOOP
@@ -197,8 +197,8 @@ BEGIN
         UPDATE head
             SET epoch = 1 + (random() * 2 ^ 62)::bigint, upload = 0,
                 server_start = pg_postmaster_start_time(), file_node = pg_relation_filenode('head')
-    WHERE id = 1
-    RETURNING * INTO h;
+            WHERE id = 1
+            RETURNING * INTO h;
     END IF;
     RETURN h;
 END $$;
