@@ -54,7 +54,7 @@ final class RebuildIT {
         long id = member.id();
         // This moves the value from RocksDB's memory to a file.
         var _ = member.client().maintenance().defragment(DefragmentRequest.getDefaultInstance());
-        flipBit(member, false);
+        flipBit(member, 0, false);
         awaitRepairs(cluster, member, 1);
         assertThat(hasLogged(member, "the scrub has found damage")).isTrue();
         assertThat(member.id()).isEqualTo(id);
@@ -112,13 +112,46 @@ final class RebuildIT {
       putValue(cluster);
       ClusterMember leader = cluster.leader();
 
-      flipBit(leader, true);
+      flipBit(leader, 0, true);
       awaitRepairs(cluster, leader, 1);
       assertThat(hasLogged(leader, "a majority of the members has other data")).isTrue();
 
-      flipBit(leader, true);
+      flipBit(leader, 0, true);
       assertThat(leader.process().awaitEnd(Cluster.PATIENCE.toSeconds()).exitCode()).isNotZero();
       assertThat(hasLogged(leader, "after 1 within an hour, so it stops")).isTrue();
+    }
+  }
+
+  @Test
+  void noMemberIsRebuiltIfAllHashesDiffer() throws Exception {
+    try (Cluster cluster =
+        Cluster.start(
+            "rebuild-undecided", 3, scratch, "--backend=lmdb", "--corrupt-check-time=1s")) {
+      putValue(cluster);
+      cluster.awaitAgreement();
+      List<ClusterMember> members = cluster.members();
+      for (int i = 1; i < members.size(); i++) {
+        members.get(i).stop();
+        flipBit(members.get(i), i, true);
+      }
+      members.get(1).launch();
+      members.get(2).launch();
+
+      // A rebuild that the first comparison had ordered would have begun before the third.
+      Eventually.holds(
+          "three comparisons ask for a decision",
+          Cluster.PATIENCE,
+          () ->
+              members.stream()
+                      .flatMap(member -> member.process().logLines().stream())
+                      .filter(line -> line.contains("no majority agrees, so none is rebuilt"))
+                      .count()
+                  >= 3);
+      assertThat(Set.copyOf(cluster.hashes().values())).hasSize(3);
+      for (ClusterMember member : members) {
+        assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-1");
+        assertThat(member.dataDir().resolve("repairs")).doesNotExist();
+      }
     }
   }
 
@@ -137,7 +170,7 @@ final class RebuildIT {
       putValue(cluster);
       long id = member.id();
 
-      flipBit(member, false);
+      flipBit(member, 0, false);
 
       awaitRepairs(cluster, member, 1);
       assertThat(member.id()).isEqualTo(id);
@@ -176,12 +209,14 @@ final class RebuildIT {
   }
 
   /**
-   * Flips a bit in each copy of the value in the files of a running member.
+   * Flips a bit in each copy of the value in the files of a member.
    *
+   * @param bit the bit of the value's first byte
    * @param mendsChecksum whether the record stays valid, so that only a comparison can find the
    *     change
    */
-  private static void flipBit(ClusterMember member, boolean mendsChecksum) throws Exception {
+  private static void flipBit(ClusterMember member, int bit, boolean mendsChecksum)
+      throws Exception {
     String wanted = VALUE.toString(ISO_8859_1);
     Eventually.holds(
         "the value is in a file of " + member,
@@ -197,10 +232,10 @@ final class RebuildIT {
                 int start = mendsChecksum ? at - HEAD_BYTES : at;
                 ByteBuffer bytes =
                     ByteBuffer.wrap(content.substring(start, at + 1).getBytes(ISO_8859_1));
-                bytes.array()[at - start] ^= 1;
+                bytes.array()[at - start] ^= (byte) (1 << bit);
                 if (mendsChecksum) {
                   // A CRC is linear.
-                  bytes.putInt(0, bytes.getInt(0) ^ checksum(1) ^ checksum(0));
+                  bytes.putInt(0, bytes.getInt(0) ^ checksum(1 << bit) ^ checksum(0));
                 }
                 file.seek(start);
                 file.write(bytes.array());
