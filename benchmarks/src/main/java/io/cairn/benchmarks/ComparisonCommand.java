@@ -150,7 +150,7 @@ final class ComparisonCommand implements Callable<Integer> {
     }
     String usual = members == 1 ? Row.USUAL : Row.OF_CLUSTERS;
     List<Row> rows = Row.parse(rowNames != null ? rowNames : List.of(usual.split(",", -1)));
-    
+
     Settings settings =
         new Settings(
             atLeast("--seconds", seconds, 0.1),

@@ -22,7 +22,6 @@ final class MemberProcess {
   private static final long STOP_SECONDS_MAX = 60;
   private static final int LOG_LINES = 20;
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-  
 
   private final Contender contender;
   private final String name;
@@ -40,7 +39,8 @@ final class MemberProcess {
    * @param syncDelay the time that is added to every sync of a file
    * @param roundTrip the time that is added to a round trip from another member
    */
-  MemberProcess(Contender contender, String name, Path parent, Duration syncDelay, Duration roundTrip)
+  MemberProcess(
+      Contender contender, String name, Path parent, Duration syncDelay, Duration roundTrip)
       throws IOException {
     this.contender = contender;
     this.name = name;
@@ -164,8 +164,6 @@ final class MemberProcess {
     command.addAll(contender.arguments());
     return command;
   }
-
-  
 
   private Path log() {
     return folder.resolve("log");

@@ -31,7 +31,7 @@ record Report(Map<String, String> circumstances, Results results) {
     StringBuilder text = new StringBuilder();
     circumstances.forEach(
         (name, value) -> text.append("- ").append(name).append(": ").append(value).append('\n'));
-    
+
     return text.toString();
   }
 

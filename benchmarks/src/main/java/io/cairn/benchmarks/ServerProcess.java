@@ -77,8 +77,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Prepares a server on which every sync of a file takes {@code delay} longer. */
-  static ServerProcess prepareWithSlowSync(Contender contender, Trial.Settings settings, Duration delay)
-      throws IOException {
+  static ServerProcess prepareWithSlowSync(
+      Contender contender, Trial.Settings settings, Duration delay) throws IOException {
     return new ServerProcess(contender, settings, delay);
   }
 
@@ -116,7 +116,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Runs a load against one member, whether it leads or not. */
-  LoadResult load(MemberProcess member, Workload workload, double warmSeconds, double seconds) throws IOException {
+  LoadResult load(MemberProcess member, Workload workload, double warmSeconds, double seconds)
+      throws IOException {
     return load(List.of(member.endpoint()), workload, warmSeconds, seconds);
   }
 

@@ -61,7 +61,8 @@ final class SlowDisk {
       if (nanos <= 0) {
         trap.release(waiting.remove().id());
       } else {
-        trap.await(nanos).ifPresent(id -> waiting.add(new Sync(id, System.nanoTime() + delay.toNanos())));
+        trap.await(nanos)
+            .ifPresent(id -> waiting.add(new Sync(id, System.nanoTime() + delay.toNanos())));
       }
     }
   }

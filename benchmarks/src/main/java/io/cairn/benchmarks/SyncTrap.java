@@ -67,7 +67,8 @@ final class SyncTrap implements AutoCloseable {
     syscall =
         linker.downcallHandle(
             linker.defaultLookup().findOrThrow("syscall"),
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+            FunctionDescriptor.of(
+                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
             Linker.Option.firstVariadicArg(1));
     try (Arena arena = Arena.ofConfined()) {
       long[] filter = {
@@ -78,13 +79,16 @@ final class SyncTrap implements AutoCloseable {
         instruction(RETURN, 0, NOTIFY)
       };
       MemorySegment program =
-          arena.allocateFrom(JAVA_LONG, filter.length, arena.allocateFrom(JAVA_LONG, filter).address());
+          arena.allocateFrom(
+              JAVA_LONG, filter.length, arena.allocateFrom(JAVA_LONG, filter).address());
       long flags = NEW_LISTENER | WAIT_KILLABLE_RECV | SPEC_ALLOW;
       boolean permitted = call(calls.prctl(), PR_SET_NO_NEW_PRIVS, 1, 0) == 0;
-      listener = permitted ? (int) call(calls.seccomp(), SET_MODE_FILTER, flags, program.address()) : -1;
+      listener =
+          permitted ? (int) call(calls.seccomp(), SET_MODE_FILTER, flags, program.address()) : -1;
     }
     if (listener < 0) {
-      throw new IOException("the kernel refused the seccomp filter that delays syncs; it needs Linux 5.19");
+      throw new IOException(
+          "the kernel refused the seccomp filter that delays syncs; it needs Linux 5.19");
     }
   }
 
@@ -93,7 +97,8 @@ final class SyncTrap implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment descriptor = arena.allocateFrom(JAVA_INT, listener, POLLIN);
       MemorySegment timeout =
-          arena.allocateFrom(JAVA_LONG, timeoutNanos / NANOS_PER_SECOND, timeoutNanos % NANOS_PER_SECOND);
+          arena.allocateFrom(
+              JAVA_LONG, timeoutNanos / NANOS_PER_SECOND, timeoutNanos % NANOS_PER_SECOND);
       MemorySegment notification = arena.allocate(NOTIFICATION_BYTES, Long.BYTES);
       return call(calls.ppoll(), descriptor.address(), 1, timeout.address()) == 1
               && call(calls.ioctl(), listener, NOTIF_RECV, notification.address()) == 0

@@ -34,6 +34,7 @@ final class SlowDiskTest {
   }
 
   private ProcessBuilder write(String conversion) {
-    return new ProcessBuilder("dd", "if=/dev/zero", "of=" + folder.resolve("file"), "count=1", conversion);
+    return new ProcessBuilder(
+        "dd", "if=/dev/zero", "of=" + folder.resolve("file"), "count=1", conversion);
   }
 }

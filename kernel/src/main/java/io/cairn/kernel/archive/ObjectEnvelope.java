@@ -35,8 +35,8 @@ final class ObjectEnvelope {
   private static final int FIXED_BYTES = 36;
 
   /**
-   * The bytes that one call encrypts. Java uses the processor's AES-GCM instructions only in methods
-   * that are called often, so one call for a whole object is twenty times slower.
+   * The bytes that one call encrypts. Java uses the processor's AES-GCM instructions only in
+   * methods that are called often, so one call for a whole object is twenty times slower.
    */
   private static final int SLICE_BYTES = 4 << 10;
 
@@ -66,7 +66,8 @@ final class ObjectEnvelope {
       return Bytes.of(buffer, start, end - start + Integer.BYTES);
     }
     try {
-      Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, name, Bytes.of(buffer, start, HEADER_BYTES_MAX - start));
+      Cipher cipher =
+          cipher(Cipher.ENCRYPT_MODE, key, name, Bytes.of(buffer, start, HEADER_BYTES_MAX - start));
       int at = HEADER_BYTES_MAX;
       while (end - at > SLICE_BYTES) {
         at += cipher.update(buffer, at, SLICE_BYTES, buffer, at);
