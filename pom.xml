@@ -78,6 +78,8 @@
     <!-- -DskipTests skips everything; -DskipUnitTests leaves the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- Unit tests with this tag are left out. The profile ci sets it to "none". -->
+    <skipped.tag>slow</skipped.tag>
     <!-- The time limit of each test method and of each setup or teardown method. Long runs raise it. -->
     <cairn.timeout.seconds>600</cairn.timeout.seconds>
     <!--
@@ -607,6 +609,7 @@
             <argLine>${argLine} ${short.jvm.options}</argLine>
             <forkCount>${unit.test.jvms}</forkCount>
             <skipTests>${skipUnitTests}</skipTests>
+            <excludedGroups>${skipped.tag}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>${junit.parameters}</configurationParameters>
@@ -822,8 +825,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the tests that need other programs or more time: the classes named *IT. -->
+      <!-- Adds the tests that need other programs or more time: the classes named *IT or tagged "slow". -->
       <id>ci</id>
+      <properties>
+        <skipped.tag>none</skipped.tag>
+      </properties>
       <build>
         <plugins>
           <plugin>

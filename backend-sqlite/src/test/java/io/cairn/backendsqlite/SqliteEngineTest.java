@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.JDBC;
@@ -35,6 +36,7 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
 /** Tests of SQLite's particular behaviour, which the suite does not know. */
+@Tag("slow")
 final class SqliteEngineTest {
   private static final Table TABLE = new Table("records", KeyOrder.ASCENDING);
   private static final int RECORDS = 2000;

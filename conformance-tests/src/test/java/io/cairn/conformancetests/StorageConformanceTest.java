@@ -10,11 +10,13 @@ import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the suites detect a faulty engine, and report the right rule. */
+@Tag("slow")
 final class StorageConformanceTest {
   private static final int WRONG_BACKENDS_MIN = 25;
 

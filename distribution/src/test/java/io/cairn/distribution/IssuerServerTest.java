@@ -38,10 +38,12 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole server that accepts the tokens of an OpenID Connect issuer. */
+@Tag("slow")
 final class IssuerServerTest {
   private static final long SECONDS_MAX = 60;
   private static final String ISSUER = "https://login.example";

@@ -52,10 +52,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole servers whose connections are secured, with clients of etcd's API. */
+@Tag("slow")
 final class TlsServersTest {
   private static final long SECONDS_MAX = 60;
   private static final List<String> HOSTS = List.of("localhost", "127.0.0.1");

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dcairn.etcd=PROGRAM} they are derived again from that program and written to {@code target}.
  */
 @Timeout(600)
+@Tag("slow")
 final class EtcdVerdictsTest {
   private static final String ETCD = "cairn.etcd";
   private static final String CHAINS = "etcd-chain-verdicts.txt";

@@ -7,6 +7,7 @@ import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.tls.TlsExamination;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks that the kit detects a faulty provider, and reports the rule that it breaks. K5 has no
  * flaw here, because only an engine of our own could break it.
  */
+@Tag("slow")
 final class TlsKitTest {
   @TempDir Path folder;
 

@@ -18,12 +18,14 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a server of grpc-java, whose HTTP/2 is not ours. */
+@Tag("slow")
 final class LoadGeneratorTest {
   /** Takes calls and does nothing with them. */
   private static final ServerInterceptor SILENT =

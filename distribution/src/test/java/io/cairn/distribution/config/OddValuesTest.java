@@ -12,9 +12,11 @@ import io.cairn.tls.TlsOptions.Credentials;
 import java.net.Inet6Address;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Unusual forms of values that etcd takes, and what becomes of values out of range. */
+@Tag("slow")
 final class OddValuesTest {
   private static ServerConfig resolve(String... arguments) {
     return Configuration.read(List.of(arguments), Map.of()).resolve();

@@ -4,8 +4,10 @@ package io.cairn.simulator.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class ExplorerTest {
   private static final long STATES_MAX = 100_000;
 

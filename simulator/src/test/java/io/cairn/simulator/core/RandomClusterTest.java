@@ -7,11 +7,13 @@ import io.cairn.simulator.RunSeeds;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** See {@link RandomCluster}. */
+@Tag("slow")
 final class RandomClusterTest {
   /**
    * Members without pre-vote: a candidate was never told that its term was old, and candidates that

@@ -11,9 +11,11 @@ import io.cairn.simulator.run.Simulation;
 import io.cairn.simulator.run.Swarm;
 import io.cairn.simulator.suite.SimulationConformance;
 import io.cairn.spi.storage.StorageBackend;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The durable engines of production in one cluster. */
+@Tag("slow")
 final class MixedEnginesTest extends SimulationConformance {
   @Override
   protected Parts parts() {

@@ -8,7 +8,9 @@ import io.cairn.backendsqlite.SqliteBackend;
 import io.cairn.conformancetests.StorageDifferential;
 import io.cairn.spi.storage.StorageBackend;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 final class BackendsSideBySideTest extends StorageDifferential {
   @Override
   protected List<StorageBackend> backends() {

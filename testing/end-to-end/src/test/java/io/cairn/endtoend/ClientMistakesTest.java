@@ -19,10 +19,12 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever a client sends, it gets etcd's answer, and the server serves and logs as before. */
+@Tag("slow")
 final class ClientMistakesTest {
   private static final int MEBIBYTE = 1 << 20;
   private static final int MILLIS_MAX = 30_000;

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A start with invalid settings fails with one line that names the error. */
+@Tag("slow")
 final class StartMistakesTest {
   private static final Pattern DAMAGE = Pattern.compile("in '([^']+)' at offset ([0-9]+)");
   private static final int SIGTERM_EXIT = 128 + 15;

@@ -7,9 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stores are quick to start and small, so that each test can have one. */
+@Tag("slow")
 final class FootprintTest {
   private static final Pattern REPORT =
       Pattern.compile(

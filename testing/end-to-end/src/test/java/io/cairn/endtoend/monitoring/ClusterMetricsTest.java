@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics of a cluster, as etcd's published dashboards and alert rules use them. */
+@Tag("slow")
 final class ClusterMetricsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.parallel.Resources;
 
 /** Members that find each other through DNS or a discovery cluster instead of a list. */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
+@Tag("slow")
 final class DiscoveryTest {
   private static final String NAME_SERVER = "java.naming.provider.url";
   private static final String TRUST_STORE = "javax.net.ssl.trustStore";
