@@ -11,12 +11,14 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.files.DirectoryLock;
 import io.cairn.spi.store.Bytes;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
@@ -68,13 +71,14 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
     Path next = directory.resolve("content.next");
     try (FileChannel file = FileChannel.open(next, CREATE, TRUNCATE_EXISTING, WRITE);
         FileChannel names = FileChannel.open(directory, READ);
-        GZIPOutputStream zip = new GZIPOutputStream(Channels.newOutputStream(file));
-        DataOutputStream out = new DataOutputStream(zip)) {
+        GZIPOutputStream zip = new UncompressedGzip(Channels.newOutputStream(file));
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(zip))) {
       for (Map.Entry<Place, Bytes> entry : entries.entrySet()) {
         out.writeUTF(entry.getKey().table());
         write(out, entry.getKey().key());
         write(out, entry.getValue());
       }
+      out.flush();
       zip.finish();
       file.force(true);
       Files.move(next, content, ATOMIC_MOVE);
@@ -88,6 +92,14 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
 
   private static Bytes read(DataInputStream in) throws IOException {
     return Bytes.of(in.readNBytes(in.readInt()));
+  }
+
+  /** Only the checksum is wanted, because compression would slow every barrier. */
+  private static final class UncompressedGzip extends GZIPOutputStream {
+    UncompressedGzip(OutputStream file) throws IOException {
+      super(file, 64 << 10);
+      def.setLevel(Deflater.NO_COMPRESSION);
+    }
   }
 
   private static void write(DataOutputStream out, Bytes bytes) throws IOException {
