@@ -96,7 +96,7 @@ public final class EmbeddedServer implements AutoCloseable {
     Main.logNotices(config.values(), log);
     StartedServer started =
         StartedServer.start(
-            () -> assembler.assembly().server(config, log), new CompletableFuture<>(), () -> {});
+            () -> assembler.assembly().server(config, log), new CompletableFuture<>());
     Server server = started.server();
     List<InetSocketAddress> bound = started.addresses();
     if (bound.isEmpty()) {

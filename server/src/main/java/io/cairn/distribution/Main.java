@@ -136,9 +136,8 @@ public final class Main {
             }
             return next;
           };
-      // A full GC moves the objects created at startup to the old generation now, so that no
-      // request has to wait for that later.
-      StartedServer started = StartedServer.start(servers, signal.received(), System::gc);
+
+      StartedServer started = StartedServer.start(servers, signal.received());
       Server server = started.server();
       if (!started.addresses().isEmpty()) {
         SystemdNotifier.notifyReady(System.getenv(SystemdNotifier.VARIABLE), log);

@@ -16,16 +16,14 @@ record StartedServer(Server server, List<InetSocketAddress> addresses) {
    * Starts a server. A start that finds damage which the member can repair is stopped, and a new
    * server continues, because the parts of a server cannot be started twice.
    *
-   * @param recovered runs once the state is loaded, before any peer or client is served
    * @throws StartException if the start fails; the log has the reason, and nothing is left running
    */
-  static StartedServer start(
-      Supplier<Server> servers, CompletableFuture<?> stopRequested, Runnable recovered)
+  static StartedServer start(Supplier<Server> servers, CompletableFuture<?> stopRequested)
       throws StartException {
     Server server = servers.get();
     while (true) {
       try {
-        return new StartedServer(server, server.start(stopRequested, recovered));
+        return new StartedServer(server, server.start(stopRequested));
       } catch (StartException failure) {
         if (!server.startsAgainAfter(failure)) {
           throw failure;
