@@ -2,9 +2,11 @@
 package io.cairn.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 final class SlowDiskTest {
   @TempDir Path folder;
+
+  @BeforeAll
+  static void requireLinux519() {
+    String[] version = System.getProperty("os.version").split("\\D", -1);
+    assumeThat(1000 * Integer.parseInt(version[0]) + Integer.parseInt(version[1]))
+        .isGreaterThanOrEqualTo(5019);
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"conv=fsync", "conv=fdatasync"})
