@@ -123,10 +123,18 @@ public final class Server {
    * @throws StartException if the start fails; the log has the reason, and nothing is left running
    */
   public List<InetSocketAddress> start(CompletableFuture<?> stopRequested) throws StartException {
+    return start(stopRequested, () -> {});
+  }
 
+  /**
+   * Starts the server, and runs {@code recovered} once the state is loaded, before any peer or
+   * client is served.
+   */
+  List<InetSocketAddress> start(CompletableFuture<?> stopRequested, Runnable recovered)
+      throws StartException {
     StartException failure;
     try {
-      return startSteps(stopRequested);
+      return startSteps(stopRequested, recovered);
     } catch (StartException e) {
       failure = e;
     } catch (StorageException | ConsensusException | IllegalStateException e) {
@@ -205,7 +213,7 @@ public final class Server {
     return departed;
   }
 
-  private List<InetSocketAddress> startSteps(CompletableFuture<?> stopRequested)
+  private List<InetSocketAddress> startSteps(CompletableFuture<?> stopRequested, Runnable recovered)
       throws StartException, IOException {
     FileDescriptorBudget descriptors = FileDescriptorBudget.ofThisProcess();
     descriptors.requireEnough();
@@ -291,6 +299,7 @@ public final class Server {
         (consensus instanceof SharedLogPlugin ? register(kernel) : resume(kernel))
             .toCompletableFuture();
     home.recordFirstStart();
+    recovered.run();
     network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
     for (Extension extension : parts.all(Extension.class)) {
       extension.start(kernel);
