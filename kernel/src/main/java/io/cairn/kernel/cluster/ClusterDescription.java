@@ -91,7 +91,7 @@ public record ClusterDescription(
         case TAG_REMOVED -> removed.add(in.varint());
         case TAG_VERSION -> version = in.bytes().toUtf8();
         case TAG_SENDER -> memberId = in.varint();
-        case TAG_LEVEL -> level = Math.toIntExact(in.varint());
+        case TAG_LEVEL -> level = in.toInt(in.varint());
         case TAG_JOIN_MODE -> joinMode = JoinMode.of(in.varint());
         default -> in.skip(tag);
       }

@@ -68,7 +68,7 @@ public record MemberChange(Kind kind, Member member, int learnersMax) {
       int tag = in.tag();
       switch (tag) {
         case TAG_MEMBER -> member = MemberFormat.decode(change.member(), in.bytes());
-        case TAG_LEARNERS_MAX -> learnersMax = Math.toIntExact(in.varint());
+        case TAG_LEARNERS_MAX -> learnersMax = in.toInt(in.varint());
         default -> in.skip(tag);
       }
     }

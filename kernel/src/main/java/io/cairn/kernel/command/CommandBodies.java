@@ -207,7 +207,7 @@ final class CommandBodies {
         yield new AlarmCommand(action(numbers[1]), new Alarm(numbers[2], kind(numbers[3])));
       }
       case MEMBER_ATTRIBUTES -> readAttributes(in);
-      case RAISE_LEVEL -> new RaiseLevel(Math.toIntExact(numbers(in, 1)[1]));
+      case RAISE_LEVEL -> new RaiseLevel(in.toInt(numbers(in, 1)[1]));
       case CLUSTER_VERSION -> {
         String version = "";
         while (in.hasMore()) {
@@ -269,7 +269,7 @@ final class CommandBodies {
       switch (tag) {
         case 0x08 -> id = in.varint();
         case 0x1a -> version = in.bytes().toUtf8();
-        case 0x20 -> level = Math.toIntExact(in.varint());
+        case 0x20 -> level = in.toInt(in.varint());
         case 0x12 -> {
           WireCursor attributes = new WireCursor(in.bytes());
           while (attributes.hasMore()) {

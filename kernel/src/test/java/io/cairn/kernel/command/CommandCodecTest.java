@@ -110,6 +110,16 @@ final class CommandCodecTest {
   }
 
   @Test
+  void levelBeyondAnIntIsRefusedAsMalformed() {
+    // Member attributes whose feature level is 2^32.
+    Bytes attributes = Bytes.of(HexFormat.of().parseHex("aa5106208080808010"));
+
+    assertThatThrownBy(() -> CommandCodec.decode(attributes))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("out of range");
+  }
+
+  @Test
   void damagedBytesAreRefusedOrMeanACommandAndNothingElse() {
     RandomCommands commands = new RandomCommands(SEED);
     Random random = new Random(SEED);

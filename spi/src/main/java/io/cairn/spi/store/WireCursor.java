@@ -59,6 +59,14 @@ public final class WireCursor {
     throw malformed("a varint is longer than ten bytes");
   }
 
+  /** Narrows a number of this message, and reports the message as malformed if it does not fit. */
+  public int toInt(long number) {
+    if (number != (int) number) {
+      throw malformed("a number is out of range");
+    }
+    return (int) number;
+  }
+
   /** Reads a varint field as protobuf's bool. */
   public boolean bool() {
     return varint() != 0;
