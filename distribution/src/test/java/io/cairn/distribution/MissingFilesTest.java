@@ -45,7 +45,10 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class MissingFilesTest {
   private static final int WRITES = 20;
   private static final String ANY_PORT = "http://127.0.0.1:0";
-  private static final String REMEDY = "(?is).*(restore|add it again|mounted).*";
+
+  /** A member that has joined and lost its identity first asks its cluster, which is down here. */
+  private static final String REFUSAL =
+      "(?is).*(restore|add it again|mounted|cannot fetch cluster info).*";
 
   /** How the member came by its state. */
   enum Past {
@@ -112,7 +115,7 @@ final class MissingFilesTest {
         try {
           assertThat(recover()).as(damage).isEqualTo(whole);
         } catch (StartException refusal) {
-          assertThat(refusal.getMessage()).as(damage).matches(REMEDY);
+          assertThat(refusal.getMessage()).as(damage).matches(REFUSAL);
         }
       }
     }
