@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;

@@ -2,6 +2,7 @@
 package io.cairn.distribution;
 
 import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.kernel.cluster.ClusterDescription;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberChange;

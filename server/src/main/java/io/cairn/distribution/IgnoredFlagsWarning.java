@@ -4,6 +4,7 @@ package io.cairn.distribution;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;

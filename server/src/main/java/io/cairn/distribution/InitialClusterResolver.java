@@ -3,6 +3,10 @@ package io.cairn.distribution;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.distribution.discovery.DiscoveredOrigin;
+import io.cairn.distribution.discovery.DiscoveryException;
+import io.cairn.distribution.discovery.FounderDiscovery;
+import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.MemberNetwork;
@@ -30,26 +34,14 @@ record InitialClusterResolver(
 
   /** Bootstraps a member without an identity. This may block until the other founders appear. */
   Bootstrap begin(Disk disk) throws StartException, IOException {
-    DiscoveredOrigin found =
-        switch (origin.discovery()) {
-          case Discovery.None _ -> new DiscoveredOrigin(name, origin);
-          case Discovery.Dns dns -> {
-            // Forged DNS records could name any host that has a certificate, so require
-            // certificates for the discovery domain. As in etcd, that check is skipped if the
-            // operator has configured a CA, which is trusted to sign only for members.
-            if (!tls.hasPeerCas()) {
-              network.expectCertificatesFor(SearchList.withoutRoot(dns.domain()));
-            }
-            yield SrvDiscovery.ofSystem()
-                .find(name, origin, dns, new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM));
-          }
-          case Discovery.Registry registry -> {
-            try (RegistryDiscovery discovery =
-                new RegistryDiscovery(registry, tls, stopRequested, log)) {
-              yield discovery.find(name, origin);
-            }
-          }
-        };
+    DiscoveredOrigin found;
+    try {
+      found = new FounderDiscovery(network, tls, stopRequested, log).find(name, origin);
+    } catch (DiscoveryException e) {
+      StartException failure = new StartException(String.valueOf(e.getMessage()), e.hints());
+      failure.initCause(e);
+      throw failure;
+    }
     if (!(origin.discovery() instanceof Discovery.None)) {
       found.write(disk);
     }

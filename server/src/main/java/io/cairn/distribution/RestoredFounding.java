@@ -6,6 +6,7 @@ import io.cairn.cli.ToolException;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.cluster.MemberIds;

@@ -4,6 +4,7 @@ package io.cairn.distribution;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.process.MemoryPlan;

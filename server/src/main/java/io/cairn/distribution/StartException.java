@@ -65,9 +65,7 @@ public final class StartException extends Exception {
     String why = String.valueOf(first.getMessage());
     String reason =
         why.endsWith("Address already in use")
-            ? "address already in use; stop the other process that uses it, or change "
-                + option
-                + ""
+            ? "address already in use; stop the other process that uses it, or change " + option
             : why + "; check " + option;
     return new StartException(failure.getMessage() + ": bind: " + reason, failure);
   }

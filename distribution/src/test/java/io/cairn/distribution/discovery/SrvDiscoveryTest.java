@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +37,7 @@ final class SrvDiscoveryTest {
   }
 
   @Test
-  void firstNameOfTheSearchListWithRecordsCounts() throws StartException {
+  void firstNameOfTheSearchListWithRecordsCounts() throws DiscoveryException {
     assertThat(find("etcd", "t").origin().initial()).containsOnlyKeys(URL);
   }
 
@@ -50,12 +50,12 @@ final class SrvDiscoveryTest {
   }
 
   @Test
-  void tokenDistinguishesClusters() throws StartException {
+  void tokenDistinguishesClusters() throws DiscoveryException {
     assertThat(find("etcd", "second").origin().token()).isEqualTo("second");
     assertThat(find("etcd", "etcd-cluster").origin().token()).as("as in 0.1.0").isEqualTo("etcd");
   }
 
-  private static DiscoveredOrigin find(String domain, String token) throws StartException {
+  private static DiscoveredOrigin find(String domain, String token) throws DiscoveryException {
     SrvDiscovery.Lookup lookup =
         name ->
             switch (name) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.discovery;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
@@ -55,16 +55,16 @@ final class SrvDiscovery {
   /**
    * The founders of the cluster to which a new member belongs.
    *
-   * @throws StartException if there are no records, or none for this member
+   * @throws DiscoveryException if there are no records, or none for this member
    */
   DiscoveredOrigin find(String name, Origin configured, Discovery.Dns dns, PeerUrlMatch match)
-      throws StartException {
+      throws DiscoveryException {
     List<String> urls = new ArrayList<>();
     List<String> failures = new ArrayList<>();
     addUrls("https", "_etcd-server-ssl", dns, urls, failures);
     addUrls("http", "_etcd-server", dns, urls, failures);
     if (urls.isEmpty()) {
-      throw new StartException(
+      throw new DiscoveryException(
           "error querying DNS SRV records of '%s' for --discovery-srv: %s"
               .formatted(dns.domain(), String.join("; ", failures)));
     }
@@ -77,7 +77,7 @@ final class SrvDiscovery {
       }
     }
     if (self == null) {
-      throw new StartException(
+      throw new DiscoveryException(
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }

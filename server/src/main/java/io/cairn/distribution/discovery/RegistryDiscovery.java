@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.discovery;
 
 import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -73,9 +73,9 @@ final class RegistryDiscovery implements AutoCloseable {
   /**
    * Registers this member, and returns once all founders have registered.
    *
-   * @throws StartException if the cluster is full, or unknown to the registry
+   * @throws DiscoveryException if the cluster is full, or unknown to the registry
    */
-  DiscoveredOrigin find(String name, Origin configured) throws StartException {
+  DiscoveredOrigin find(String name, Origin configured) throws DiscoveryException {
     List<String> urls = configured.advertisedPeerUrls();
     String self =
         REGISTRY
@@ -94,7 +94,7 @@ final class RegistryDiscovery implements AutoCloseable {
                   .build()));
       registered = registered();
       if (!registered.has(self)) {
-        throw new StartException("discovery: cluster is full");
+        throw new DiscoveryException("discovery: cluster is full");
       }
     }
     int known = -1;
@@ -113,18 +113,17 @@ final class RegistryDiscovery implements AutoCloseable {
         name, new Origin(founders(registered), configured.joins(), registry.token(), urls));
   }
 
-  private static void requireRoom(Registered registered) throws StartException {
+  private static void requireRoom(Registered registered) throws DiscoveryException {
     if (registered.members().size() >= registered.size()) {
-      throw new StartException(
-          "discovery: cluster is full",
-          List.of("failed to bootstrap; discovery token was already used"));
+      throw new DiscoveryException(
+          "discovery: cluster is full", "failed to bootstrap; discovery token was already used");
     }
   }
 
-  private Registered registered() throws StartException {
+  private Registered registered() throws DiscoveryException {
     RangeResponse size = range(REGISTRY + registry.token() + "/_config/size", false);
     if (size.getKvsCount() == 0) {
-      throw new StartException("discovery: size key not found");
+      throw new DiscoveryException("discovery: size key not found");
     }
     int count;
     try {
@@ -133,13 +132,13 @@ final class RegistryDiscovery implements AutoCloseable {
       count = 0;
     }
     if (count <= 0) {
-      throw new StartException("discovery: size key is bad");
+      throw new DiscoveryException("discovery: size key is bad");
     }
     return new Registered(
         range(REGISTRY + registry.token() + "/members/", true).getKvsList(), count);
   }
 
-  private RangeResponse range(String key, boolean isPrefix) throws StartException {
+  private RangeResponse range(String key, boolean isPrefix) throws DiscoveryException {
     RangeRequest.Builder request =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(key, UTF_8))
@@ -152,13 +151,14 @@ final class RegistryDiscovery implements AutoCloseable {
     return call(stub -> stub.range(request.build()));
   }
 
-  private static Map<String, List<String>> founders(Registered registered) throws StartException {
+  private static Map<String, List<String>> founders(Registered registered)
+      throws DiscoveryException {
     Map<String, List<String>> founders = new TreeMap<>();
     for (KeyValue member : registered.members().subList(0, registered.size())) {
       for (String part : member.getValue().toStringUtf8().split(",", -1)) {
         int equals = part.indexOf('=');
         if (equals < 1 || part.chars().anyMatch(Character::isISOControl)) {
-          throw new StartException("discovery: invalid peer URL: " + part);
+          throw new DiscoveryException("discovery: invalid peer URL: " + part);
         }
         founders
             .computeIfAbsent(part.substring(0, equals), _ -> new ArrayList<>())
@@ -183,7 +183,7 @@ final class RegistryDiscovery implements AutoCloseable {
   }
 
   /** Tries each endpoint in turn, with exponential backoff when none responds. */
-  private <R> R call(Call<R> call) throws StartException {
+  private <R> R call(Call<R> call) throws DiscoveryException {
     while (true) {
       String reason = "";
       for (RegistryChannels.Endpoint endpoint : channels.all()) {
@@ -200,7 +200,7 @@ final class RegistryDiscovery implements AutoCloseable {
         }
       }
       if (failures > DOUBLINGS_MAX) {
-        throw new StartException("discovery: too many retries (" + reason + ")");
+        throw new DiscoveryException("discovery: too many retries (" + reason + ")");
       }
       long seconds = 1L << failures++;
       log.warn(
@@ -229,17 +229,17 @@ final class RegistryDiscovery implements AutoCloseable {
     return headers;
   }
 
-  private void pause(long millis) throws StartException {
+  private void pause(long millis) throws DiscoveryException {
     try {
       var _ = stopRequested.get(millis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return;
     } catch (ExecutionException e) {
-      throw new StartException("the start was cancelled", e);
+      throw new DiscoveryException("the start was cancelled", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new StartException("the server was stopped while it waited for the other members");
+    throw new DiscoveryException("the server was stopped while it waited for the other members");
   }
 
   @Override

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.discovery;
 
 import java.net.InetAddress;
 import java.net.URI;
@@ -13,10 +13,10 @@ import java.util.TreeSet;
  * Compares lists of peer URLs as etcd does: they match as strings, or after their host names are
  * resolved. Order and repetition do not matter.
  */
-final class PeerUrlMatch {
+public final class PeerUrlMatch {
   /** Finds the address of a host. */
   @FunctionalInterface
-  interface Resolver {
+  public interface Resolver {
     /** The system resolver. */
     Resolver SYSTEM = host -> InetAddress.getByName(host).getHostAddress();
 
@@ -26,7 +26,8 @@ final class PeerUrlMatch {
 
   private final Resolver resolver;
 
-  PeerUrlMatch(Resolver resolver) {
+  /** Creates a comparison that resolves host names with {@code resolver}. */
+  public PeerUrlMatch(Resolver resolver) {
     this.resolver = resolver;
   }
 
@@ -35,7 +36,7 @@ final class PeerUrlMatch {
    *
    * @throws UnknownHostException if a host must be resolved and has no address
    */
-  boolean isSame(List<String> one, List<String> other) throws UnknownHostException {
+  public boolean isSame(List<String> one, List<String> other) throws UnknownHostException {
     Set<String> ones = new TreeSet<>(one);
     Set<String> others = new TreeSet<>(other);
     return ones.equals(others)

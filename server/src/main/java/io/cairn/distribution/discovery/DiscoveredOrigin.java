@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.discovery;
 
 import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.kernel.directory.SmallFile;
@@ -18,12 +18,12 @@ import java.util.TreeMap;
  * @param self the name that this member has among them
  * @param origin the founders
  */
-record DiscoveredOrigin(String self, Origin origin) {
-  private static final String FOLDER = "discovery";
-  private static final String FILE = FOLDER + "/founders";
+public record DiscoveredOrigin(String self, Origin origin) {
+  private static final String DIRECTORY = "discovery";
+  private static final String FILE = DIRECTORY + "/founders";
 
   /** Stores the founders. This must happen before the member has an identity. */
-  void write(Disk disk) throws IOException {
+  public void write(Disk disk) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("token ").append(origin.token()).append('\n');
     text.append("self ").append(self).append('\n');
@@ -36,13 +36,13 @@ record DiscoveredOrigin(String self, Origin origin) {
                 .append(' ')
                 .append(name)
                 .append('\n'));
-    disk.createDirectories(FOLDER);
+    disk.createDirectories(DIRECTORY);
     disk.syncDirectory("");
     SmallFile.replace(disk, FILE, text.toString());
   }
 
   /** Reads the founders stored by an earlier start; empty if the configuration names them. */
-  static Optional<DiscoveredOrigin> read(Disk disk, Origin configured) throws IOException {
+  public static Optional<DiscoveredOrigin> read(Disk disk, Origin configured) throws IOException {
     if (!disk.exists(FILE)) {
       return Optional.empty();
     }

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Finds the founders of a new cluster in DNS or in a registry, and compares peer URLs.
+ *
+ * <p>This package must not form the cluster. Start reading at {@link
+ * io.cairn.distribution.discovery.FounderDiscovery}.
+ */
+@NullMarked
+package io.cairn.distribution.discovery;
+
+import org.jspecify.annotations.NullMarked;
