@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apigrpc.call.MethodTable;
+import io.cairn.apigrpc.call.RequestHeaders;
 import io.cairn.apigrpc.call.RequestReader;
 import io.cairn.apigrpc.memory.RequestMemoryLimiter;
 import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
@@ -53,6 +54,7 @@ final class GrpcConnectionTest {
       List.of(
           new Row("content-type", "text/plain", ":status=415"),
           new Row("content-type", "application/grpc-web", ":status=415"),
+          new Row("content-type", "application/grp", ":status=415"),
           new Row(":method", "GET", ":status=405"),
           new Row("grpc-timeout", "5", ":status=400"),
           new Row("grpc-timeout", "-5S", ":status=400"),
@@ -128,6 +130,12 @@ final class GrpcConnectionTest {
       assertThat(client.read()).endsWith("TRAILERS " + stream + " grpc-status=0");
       assertThat(received.removeLast()).isEqualTo(Bytes.of(content));
     }
+  }
+
+  @Test
+  void contentTypeIgnoresCase() {
+    assertThat(List.of("application/grpc", "Application/GRPC", "APPLICATION/grpc;charset=utf-8"))
+        .allMatch(RequestHeaders::isGrpc);
   }
 
   @Test

@@ -147,8 +147,8 @@ public final class RequestHeaders implements RequestMetadata.Headers {
 
   /** Whether a request with this content type is gRPC. */
   public static boolean isGrpc(String type) {
-    return type.equalsIgnoreCase(GRPC)
+    return type.equals(GRPC)
         || (type.regionMatches(true, 0, GRPC, 0, GRPC.length())
-            && "+;".indexOf(type.charAt(GRPC.length())) >= 0);
+            && (type.length() == GRPC.length() || "+;".indexOf(type.charAt(GRPC.length())) >= 0));
   }
 }
