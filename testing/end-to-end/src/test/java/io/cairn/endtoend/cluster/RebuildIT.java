@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.DefragmentRequest;
+import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.endtoend.Eventually;
@@ -147,7 +148,11 @@ final class RebuildIT {
                       .filter(line -> line.contains("no majority agrees, so none is rebuilt"))
                       .count()
                   >= 3);
-      assertThat(Set.copyOf(cluster.hashes().values())).hasSize(3);
+      // The alarm blocks writes, so the hashes are read directly.
+      HashKVRequest newest = HashKVRequest.getDefaultInstance();
+      assertThat(members)
+          .extracting(member -> member.client().maintenance().hashKV(newest).getHash())
+          .doesNotHaveDuplicates();
       for (ClusterMember member : members) {
         assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-1");
         assertThat(member.dataDir().resolve("repairs")).doesNotExist();
