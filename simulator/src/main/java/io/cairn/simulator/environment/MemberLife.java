@@ -231,6 +231,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     queue.note(line.toString());
   }
 
+  /** A queued task, and the earliest time at which it may run. */
+  private record Task(Runnable action, long dueNanos) {}
+
   /** A lane that runs each task as a separate event. */
   private final class SimulatedLane implements Lane {
     private final String laneName;
@@ -238,7 +241,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     private final String timer;
     private final boolean isLog;
     private final boolean isConsensus;
-    private final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final Deque<Task> tasks = new ArrayDeque<>();
     private boolean scheduled;
     private long busyUntilNanos;
 
@@ -258,7 +261,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     @Override
     public void execute(Runnable task) {
       if (alive) {
-        tasks.add(task);
+        // A task that is submitted after an invisible sync must not overtake that sync, even if
+        // this lane is already scheduled for an earlier time.
+        tasks.add(new Task(task, isInvisible() ? queue.now() : Long.MIN_VALUE));
         schedule();
       }
     }
@@ -273,9 +278,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     }
 
     private long waitsUntilNanos() {
-      return waitsForLog && isConsensus
-          ? Math.max(pausedUntilNanos, logBusyUntilNanos)
-          : pausedUntilNanos;
+      Task next = tasks.peek();
+      long until = next == null ? pausedUntilNanos : Math.max(pausedUntilNanos, next.dueNanos());
+      return waitsForLog && isConsensus ? Math.max(until, logBusyUntilNanos) : until;
     }
 
     private void run() {
@@ -288,10 +293,10 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
         schedule();
         return;
       }
-      @Nullable Runnable task = tasks.poll();
+      Task task = tasks.poll();
       if (task != null) {
         running = this;
-        enter(task);
+        enter(task.action());
         running = null;
         busyUntilNanos = queue.now();
         if (isLog) {

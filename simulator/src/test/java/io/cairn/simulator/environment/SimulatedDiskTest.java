@@ -20,6 +20,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.EventQueue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,27 @@ final class SimulatedDiskTest {
     disk.powerFailed();
 
     assertThat(open(disk).recovered().lastIndex()).isEqualTo(last + 2);
+  }
+
+  @Test
+  void taskDoesNotOvertakeTheSyncThatPrecedesItsSubmission() {
+    MemberLife life =
+        new MemberLife(queue, "m1", Machine.HEALTHY, new SplitMixRng(7), new Unobserved());
+    Lane background = life.lane("wal-segments");
+    long syncNanos = 5_000_000;
+    List<Long> ranAt = new ArrayList<>();
+
+    life.lane("log-sync-0")
+        .execute(() -> {
+          background.execute(() -> ranAt.add(queue.elapsedSinceStart()));
+          queue.elapse(syncNanos);
+          background.execute(() -> ranAt.add(queue.elapsedSinceStart()));
+        });
+    queue.runUntil(queue.now() + 2 * syncNanos);
+
+    assertThat(ranAt).hasSize(2);
+    assertThat(ranAt.getFirst()).isLessThan(syncNanos);
+    assertThat(ranAt.getLast()).isGreaterThan(syncNanos);
   }
 
   private Wal open(SimulatedDisk disk) throws IOException {
