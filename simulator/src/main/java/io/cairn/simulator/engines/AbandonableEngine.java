@@ -6,7 +6,9 @@ import io.cairn.conformancetests.forwarding.ForwardingEngine;
 import io.cairn.conformancetests.forwarding.ForwardingView;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A real engine in a process that may exit without closing anything. The operating system would
@@ -25,12 +28,17 @@ final class AbandonableEngine implements ForwardingEngine {
   private static final long BARRIER_NANOS = 200_000;
 
   private final StorageEngine engine;
+  private final List<Table> tables;
   private final EventQueue queue;
   private final Set<View> views = new LinkedHashSet<>();
   private boolean closed;
 
-  AbandonableEngine(StorageEngine engine, EventQueue queue) {
+  /** The size since the last commit; null until it is requested. */
+  private @Nullable StorageSize size;
+
+  AbandonableEngine(StorageEngine engine, List<Table> tables, EventQueue queue) {
     this.engine = engine;
+    this.tables = tables;
     this.queue = queue;
   }
 
@@ -50,6 +58,34 @@ final class AbandonableEngine implements ForwardingEngine {
     View view = new View(engine.view());
     views.add(view);
     return view;
+  }
+
+  @Override
+  public void commit(List<Mutation> batch) {
+    size = null;
+    engine.commit(batch);
+  }
+
+  /**
+   * Returns the size of the keys and values. The engine's own figure depends on the timing of its
+   * background threads, so a run that used it could not be repeated.
+   */
+  @Override
+  public StorageSize size() {
+    if (size == null) {
+      long bytes = 0;
+      try (StorageView view = engine.view()) {
+        for (Table table : tables) {
+          try (Cursor cursor = view.scan(table, Bytes.EMPTY, Bytes.EMPTY)) {
+            while (cursor.next()) {
+              bytes += cursor.key().length() + cursor.value().length();
+            }
+          }
+        }
+      }
+      size = new StorageSize(bytes, bytes);
+    }
+    return size;
   }
 
   @Override

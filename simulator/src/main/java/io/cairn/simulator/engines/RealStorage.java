@@ -113,6 +113,7 @@ final class RealStorage implements Storage {
               backend.open(
                   new StorageOptions(
                       folder, tables, MEMORY_BYTES_MAX, NativeLibraries.directory())),
+              tables,
               queue);
       opened.add(engine);
       return engine;

@@ -7,6 +7,7 @@ import io.cairn.backendlmdb.LmdbBackend;
 import io.cairn.backendrocksdb.RocksDbBackend;
 import io.cairn.backendsqlite.SqliteBackend;
 import io.cairn.simulator.run.Outcome;
+import io.cairn.simulator.run.Plan;
 import io.cairn.simulator.run.Simulation;
 import io.cairn.simulator.run.Swarm;
 import io.cairn.simulator.suite.SimulationConformance;
@@ -36,6 +37,15 @@ final class MixedEnginesTest extends SimulationConformance {
 
     assertThat(sqlite.reached()).containsKey("restarts");
     assertThat(lmdb.hash()).isEqualTo(sqlite.hash());
+  }
+
+  /** With this seed, the size that RocksDB reports would decide when an index image is written. */
+  @Test
+  void backgroundThreadsDoNotChangeTheRun() {
+    Plan plan = Swarm.shortPlan(68255116955183093L, 3);
+
+    assertThat(Simulation.run(plan, parts()).hash())
+        .isEqualTo(Simulation.run(plan, parts()).hash());
   }
 
   private static Outcome run(StorageBackend backend) {
