@@ -15,7 +15,8 @@ import io.netty.channel.Channel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each request of an HTTP/2 connection to gRPC or to the frontend, by its content type. */
+/** Routes each request of an HTTP/2 connection to gRPC or to the frontend, depending on the
+ * request's content type. */
 @OnLane("event loop of the connection")
 final class ApiSelector implements Endpoint.Server {
   private static final HeaderBlock STARTING =
@@ -24,7 +25,7 @@ final class ApiSelector implements Endpoint.Server {
   private static final HeaderBlock UNAVAILABLE =
       HeaderBlock.of(List.of(new HeaderField(":status", "503")));
 
-  /** The APIs of an address. At least one of them is served. */
+  /** The APIs that an address serves. There is always at least one. */
   record Apis(boolean hasGrpc, HttpFrontend.@Nullable Requests frontend) {}
 
   private final Channel channel;
@@ -68,8 +69,8 @@ final class ApiSelector implements Endpoint.Server {
   }
 
   /**
-   * Returns the frontend for a request, or null if the request goes to gRPC, which refuses other
-   * content types.
+   * Returns the frontend for a request, or null if the request goes to gRPC. gRPC refuses any
+   * content type other than its own.
    */
   private HttpFrontend.@Nullable Requests frontendFor(List<HeaderField> headers) {
     String type = HeaderField.find(headers, "content-type");

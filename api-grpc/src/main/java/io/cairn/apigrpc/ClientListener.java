@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Accepts client connections up to their limit, with the security that each address requires. */
+/** Accepts client connections up to the connection limit, and applies the security settings of each
+ * address. */
 final class ClientListener {
   static final int BACKLOG = 1024;
 
@@ -55,8 +56,8 @@ final class ClientListener {
    * Binds {@code address}.
    *
    * @param protocol makes the handlers of a connection that has passed the {@link TlsGate}
-   * @return the address with its port
-   * @throws IOException naming the address, if it cannot be bound
+   * @return the bound address, including its port
+   * @throws IOException if the address cannot be bound; the message names the address
    */
   InetSocketAddress bind(ListenAddress address, Function<Channel, List<ChannelHandler>> protocol)
       throws IOException {
@@ -111,7 +112,8 @@ final class ClientListener {
   /** Runs a listening socket. */
   @FunctionalInterface
   interface Server {
-    /** Binds {@code socket} to {@code local}, and passes its connections to {@code acceptor}. */
+    /** Binds {@code socket} to {@code local}, and passes incoming connections to {@code acceptor}.
+     */
     void bind(SocketAddress local, ServerChannel socket, Acceptor acceptor) throws IOException;
   }
 

@@ -58,7 +58,7 @@ final class ConnectionLimiter {
   }
 
   /**
-   * Counts the connections that {@code listener}, which is not yet bound, will accept.
+   * Counts the connections that {@code listener} will accept. The listener must not be bound yet.
    *
    * @param fixedBytes the memory of each connection
    */

@@ -91,8 +91,8 @@ public final class GatewayServices {
   }
 
   /**
-   * The method with this full name, such as {@code etcdserverpb.KV/Put}; null if not served. Its
-   * calls have to be {@code PartedResponseClient}s.
+   * Returns the method with this full name, such as {@code etcdserverpb.KV/Put}, or null if the
+   * method is not served. Calls of the method must implement {@code PartedResponseClient}.
    */
   public @Nullable ServerMethodDefinition<Bytes, Reply> method(String fullName) {
     return methods.find("/" + fullName);
@@ -155,7 +155,8 @@ public final class GatewayServices {
 
   /**
    * Begins a call on the event loop of its connection. The listener receives the request messages
-   * that {@code call} requests, then the end of the requests, and finally {@code onComplete} when
+   * that {@code call} asks for, and then the half-close. Finally, the listener receives {@code
+   * onComplete} when
    * the response has been written, or {@code onCancel} if the connection was closed first. If
    * {@code call} is a {@code ResponseClient}, it is cut off when it stops reading a large response
    * while other calls need that memory.
@@ -168,9 +169,10 @@ public final class GatewayServices {
   }
 
   /**
-   * Checks the login of a client whose request body is large, before {@link #reserve}.
+   * Checks that the sender of a large request body has logged in. Call this before {@link
+   * #reserve}.
    *
-   * @return the status with which the request is refused; empty if it is allowed
+   * @return the status with which the request is refused; empty if the request is allowed
    */
   public CompletionStage<Optional<Status>> checkLogin(Metadata headers, Attributes connection) {
     return environment

@@ -27,7 +27,7 @@ import io.grpc.ServerMethodDefinition;
 import io.netty.channel.Channel;
 import java.util.List;
 
-/** The connection of a gRPC client: begins a call for each HTTP/2 stream. */
+/** The connection of a gRPC client. It starts a call for each HTTP/2 stream. */
 @OnLane("event loop of the connection")
 public final class GrpcConnection implements Endpoint.Server {
   private static final HeaderBlock NO_MEMORY =

@@ -15,7 +15,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.util.List;
 
 /**
- * The handlers between the socket and grpc-java, which charge buffers to the connection's memory
+ * The handlers between the socket and grpc-java. They charge buffers to the connection's memory
  * account.
  */
 final class GrpcJavaBuffers {

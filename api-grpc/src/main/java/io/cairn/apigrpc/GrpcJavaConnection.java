@@ -37,7 +37,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that grpc-java serves. It sees each frame before grpc-java does, and charges the
+ * A connection that grpc-java serves. This class sees each frame before grpc-java does, and charges
+ * the
  * connection's memory account for the streams and for the requests that grpc-java buffers.
  *
  * <p>The server has a direct executor, so grpc-java starts a call while it reads the headers of the
@@ -81,7 +82,8 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     this.stateKey = http2.connection().newKey();
   }
 
-  /** Hands a connection that is known to speak HTTP/2 to grpc-java, at the end of its pipeline. */
+  /** Hands a connection to grpc-java, whose handlers go at the end of the pipeline. The connection
+   * must already be known to use HTTP/2. */
   static void serve(
       Channel channel, GrpcHttp2ConnectionHandler http2, CallEnvironment environment) {
     GrpcJavaConnection connection = new GrpcJavaConnection(channel, http2, environment);
@@ -114,7 +116,7 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     channel.flush();
   }
 
-  /** Starts {@code call}, which belongs to a connection of this class. */
+  /** Starts {@code call}. The call must belong to a {@code GrpcJavaConnection}. */
   static ServerCall.Listener<Bytes> start(
       ServerCallHandler<Bytes, Reply> handler, ServerCall<Bytes, Reply> call, Metadata headers) {
     GrpcJavaConnection connection = Objects.requireNonNull(call.getAttributes().get(KEY));
@@ -233,7 +235,8 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
       if (service == null || service.isClosed()) {
         return false;
       }
-      // grpc-java would reset the stream of an oversized message, but clients expect etcd's status.
+      // Check the message size here, because clients expect etcd's status for an oversized message.
+      // grpc-java would reset the stream instead.
       long length =
           !hasData && data.readableBytes() >= PREFIX_BYTES
               ? data.getUnsignedInt(data.readerIndex() + 1)

@@ -45,7 +45,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a server of grpc-java on each client address.
+ * Runs a grpc-java server on each client address.
  *
  * <p>The connection limit, TLS and the detection of HTTP/1.1 are shared with the built-in server.
  * They run before grpc-java as a protocol negotiator, which is an internal interface of grpc-java.
@@ -101,8 +101,8 @@ final class GrpcJavaListener {
   /**
    * Binds {@code address}.
    *
-   * @param frontend serves HTTP/1.1 on the same address, if there is one
-   * @return the address with its port
+   * @param frontend the frontend that serves HTTP/1.1 on the same address, or null
+   * @return the bound address, including its port
    */
   InetSocketAddress bind(ListenAddress address, HttpFrontend.@Nullable Requests frontend)
       throws IOException {
@@ -173,7 +173,7 @@ final class GrpcJavaListener {
       Function<Channel, List<ChannelHandler>> http2 =
           _ -> List.of(once(connection -> GrpcJavaConnection.serve(connection, grpc, environment)));
       return once(connection -> {
-        // grpc-java's buffering handler would hold back the output of TLS and of HTTP/1.1.
+        // Remove grpc-java's buffering handler, which would hold back TLS and HTTP/1.1 output.
         InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(connection);
         acceptor.accept(connection, ProtocolDetector.before(startup, http2, frontend));
       });

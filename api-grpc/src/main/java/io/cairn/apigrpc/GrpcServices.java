@@ -99,7 +99,8 @@ public final class GrpcServices implements AutoCloseable {
   }
 
   /**
-   * Ends all calls with {@code UNAVAILABLE}, refuses further ones, and stops the threads. Call it
+   * Ends all calls with {@code UNAVAILABLE}, refuses new calls, and stops the threads. Call this
+   * method
    * before waiting for the server to terminate, because watches never end by themselves.
    */
   @Override

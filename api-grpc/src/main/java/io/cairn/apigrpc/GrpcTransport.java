@@ -75,12 +75,13 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
       Startup startup,
       GrpcJavaListener grpcJava) {}
 
-  /** A transport that is not started, and serves gRPC in plain text only. */
+  /** Creates a transport that serves only plaintext gRPC. The transport is not started yet. */
   public GrpcTransport(EventLog log, Optional<GrpcSettings> settings) {
     this(log, settings, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** A transport that is not started, and whose clients may hold a third of the heap. */
+  /** Creates a transport whose clients may use a third of the heap. The transport is not started
+   * yet. */
   public GrpcTransport(
       EventLog log,
       Optional<GrpcSettings> settings,

@@ -14,7 +14,7 @@ import java.util.Map;
  * Serves the requests that are not gRPC.
  *
  * <p>The gRPC transport detects the version of HTTP by the first bytes of a connection. On HTTP/2,
- * each request chooses its API by its content type. A distribution without a frontend supports gRPC
+ * the content type of each request selects the API. A distribution without a frontend supports gRPC
  * only.
  */
 @ThreadSafe
@@ -22,7 +22,7 @@ public interface HttpFrontend {
   /** Prepares to serve the connections of a transport, which may not have its store yet. */
   Requests open(Startup startup);
 
-  /** Whether it also serves the addresses of gRPC. */
+  /** Whether this frontend also serves requests on the gRPC addresses. */
   default boolean sharesAddresses() {
     return true;
   }
@@ -36,8 +36,8 @@ public interface HttpFrontend {
   @ThreadSafe
   interface Requests {
     /**
-     * The handlers for a new HTTP/1.1 connection, in the order of its pipeline. The first one gets
-     * the bytes of the socket.
+     * The handlers for a new HTTP/1.1 connection, in pipeline order. The first handler receives the
+     * bytes from the socket.
      */
     List<ChannelHandler> http1(Channel connection);
 

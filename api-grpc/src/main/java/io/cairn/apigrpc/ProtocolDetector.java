@@ -18,14 +18,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects by the first bytes of a connection whether it uses HTTP/2 or HTTP/1.1.
+ * Inspects the first bytes of a connection to tell HTTP/2 from HTTP/1.1.
  *
  * <p>A client of HTTP/2 begins with a fixed preface, whose first word is not a method of HTTP/1.1.
  * The server must not send anything before the protocol is known, and HTTP/2 would send its
  * settings at once.
  *
  * <p>While the member is starting, the settings are also delayed until the first request. gRPC
- * clients send no request before they have the settings, and use other members meanwhile, as they
+ * clients wait for the settings before they send a request. They use other members meanwhile, as
+ * they
  * do with etcd. Probes and scrapers send their request at once.
  */
 @OnLane("event loop of the connection")
@@ -63,7 +64,8 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     this.http1 = http1;
   }
 
-  /** Makes the first handlers of a connection, with a detector only if one is needed. */
+  /** Creates the initial handlers of a connection. They include a detector only if detection is
+   * needed. */
   static Function<Channel, List<ChannelHandler>> before(
       Startup startup,
       Function<Channel, List<ChannelHandler>> http2,
@@ -150,7 +152,8 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     for (ChannelHandler handler : handlers.reversed()) {
       pipeline.addAfter(context.name(), null, handler);
     }
-    // The events start at this handler, not at the head, because TLS may precede it.
+    // Fire the events from this handler, not from the head of the pipeline, because a TLS handler
+    // may precede this handler.
     context.fireChannelRead(bytes);
     context.fireChannelReadComplete();
     if (!context.isRemoved()) {

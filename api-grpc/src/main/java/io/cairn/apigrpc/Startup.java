@@ -8,8 +8,8 @@ import io.netty.util.concurrent.Promise;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether the transport has its store yet. A transport listens from the beginning of a
- * member's start, so that probes and metrics respond during recovery and without a majority.
+ * Tracks whether the transport has its store yet. A transport listens as soon as the member begins
+ * to start, so that probes and metrics respond during recovery and without a majority.
  */
 @ThreadSafe
 public final class Startup {
@@ -23,9 +23,9 @@ public final class Startup {
   }
 
   /**
-   * Runs {@code action} on any thread once there are services. It must not block.
+   * Runs {@code action} on any thread once the services are available. The action must not block.
    *
-   * @return cancels the wait
+   * @return an action that cancels the wait
    */
   public Runnable whenReady(Runnable action) {
     FutureListener<GatewayServices> listener = _ -> action.run();

@@ -3,14 +3,16 @@
  * etcd's gRPC services over a store, and the listener that clients connect to.
  *
  * <p>A call runs on the event loop of its connection: it is decoded there, passed to the store, and
- * its response is written there. The store completes requests on its own lanes; their results are
- * queued for the loop, which is woken once for all that arrive together ({@link
+ * its response is written there. The store completes requests on its own lanes. The results are
+ * queued for the loop, which is woken once per batch ({@link
  * io.cairn.apigrpc.call.LoopQueue}). Nothing here blocks, and the store makes every check.
  *
- * <p>It must never know a kernel, a storage engine or a consensus engine. Only {@link
+ * <p>This package must never depend on a kernel, a storage engine or a consensus engine. Only
+ * {@link
  * io.cairn.apigrpc.call.StatusMapping} knows error messages and codes.
  *
- * <p>This package has the listeners and connections. {@code call} has the life of one call, {@code
+ * <p>This package has the listeners and connections. {@code call} has the lifecycle of one call,
+ * {@code
  * service} the methods of the API, {@code wire} their encoding, {@code memory} the limits, and
  * {@code metrics} the counters.
  *

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param hosts the values of the header {@code Host} that are served, or {@code *} for all hosts;
  *     with a restricted list, a page on another site cannot reach the store by DNS rebinding
  * @param gateway whether the JSON gateway below {@code /v3/} is served
- * @param console whether the console is served, which needs the gateway
+ * @param console whether the console is served; the console requires the gateway
  * @param addresses addresses for HTTP clients only; if there are any, the gRPC addresses serve only
  *     gRPC
  * @param healthAddresses addresses that serve nothing but health checks and metrics, without access

@@ -7,7 +7,7 @@
  * endpoints are in {@code gateway}, {@code keys}, {@code monitoring} and {@code console}, and do
  * not know the version of HTTP.
  *
- * <p>This package leaves every decision to the store that the store can make. Start reading at
+ * <p>This package leaves decisions to the store wherever possible. Start reading at
  * {@code HttpApi}.
  */
 @NullMarked

@@ -38,7 +38,8 @@ public interface RbacBindings {
   @Binds
   IssuedTokens issuedTokens(RbacAuthenticator authenticator);
 
-  /** Verifies the certificate of a token issuer. If no provider is bound, the JDK verifies it. */
+  /** The provider that verifies a token issuer's certificate. If no provider is bound, the JDK
+   * verifies the certificate. */
   @BindsOptionalOf
   TlsProvider tls();
 

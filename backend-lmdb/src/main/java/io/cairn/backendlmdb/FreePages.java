@@ -9,7 +9,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * Reads LMDB's list of free pages from the data file, because lmdbjava gives no access to it.
+ * Reads LMDB's list of free pages from the data file, because lmdbjava gives no access to that
+ * list.
  *
  * <p>The offsets are those of {@code MDB_meta}, {@code MDB_page} and {@code MDB_node} in version 1
  * of the file format on 64-bit platforms. LMDB has checked the version before this class is used.

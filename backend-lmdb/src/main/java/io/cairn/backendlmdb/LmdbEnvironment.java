@@ -32,7 +32,8 @@ import org.lmdbjava.TxnFlags;
  *
  * <p>LMDB maps its file into memory, and the file cannot outgrow the map. The map therefore has its
  * final size from the beginning. The map takes only address space, of which a process has 128 TiB.
- * It takes neither memory nor disk space, since the file is only as large as the data. So no reader
+ * The map takes neither memory nor disk space, since the file is only as large as the data. So no
+ * reader
  * ever waits for the map to be enlarged. Where address space is limited ({@code ulimit -v}), the
  * largest possible map is used; the map can become full only in that case.
  */
@@ -42,7 +43,7 @@ final class LmdbEnvironment implements AutoCloseable {
   /** The file with LMDB's table of readers. */
   private static final String READERS = "lock.mdb";
 
-  /** The name of the data file until it is complete. */
+  /** The temporary name of the data file while the file is being created. */
   private static final String CREATING = "creating.mdb";
 
   static final long MAP_BYTES_WANTED = 1L << 40;
@@ -76,7 +77,8 @@ final class LmdbEnvironment implements AutoCloseable {
     this.env = env;
   }
 
-  /** Opens the file in {@code directory}; creates it if the directory never had one. */
+  /** Opens the data file in {@code directory}. Creates the file if the directory has never had a
+   * data file. */
   static LmdbEnvironment open(Path directory, List<Table> tables, long mapBytesWanted) {
     DirectoryLock lock = DirectoryLock.acquire(directory);
     LmdbEnvironment opened = null;
@@ -135,9 +137,9 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /**
-   * LMDB creates its table of readers as a sparse file and writes to it through a memory map. On a
-   * full disk that kills the process with SIGBUS and no message. So the table is written here
-   * first, as zeros, which LMDB accepts as a new table. No other process has it open.
+   * Preallocates LMDB's reader table by writing zeros, which LMDB accepts as a new table. No other
+   * process has the table open. LMDB itself would create a sparse file and write to it through a
+   * memory map. On a full disk, such a write kills the process with SIGBUS and no message.
    */
   private static void makeReaders(Path directory) throws IOException {
     Files.write(directory.resolve(READERS), new byte[READERS_BYTES]);
@@ -149,7 +151,8 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
-  /** Opens {@code path}, which is a directory, or the file if {@code flags} has NOSUBDIR. */
+  /** Opens the environment at {@code path}. The path names the data file if {@code flags} includes
+   * NOSUBDIR, and a directory otherwise. */
   private static Env<MemorySegment> openLargest(
       Path path, int tables, long mapBytesWanted, EnvFlags... flags) {
     List<EnvFlags> all = new ArrayList<>(List.of(flags));
@@ -172,7 +175,8 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /**
-   * Throws if pages in use lie beyond the end of the file, because reading one would crash the
+   * Throws if pages in use lie beyond the end of the file, because reading such a page would crash
+   * the
    * process. Free pages may be missing: pages that a commit allocated and freed again were never
    * written.
    */

@@ -41,8 +41,8 @@ final class LmdbFailures {
   }
 
   /**
-   * LMDB reports "input/output error" for a short write, which is what a file system does when it
-   * becomes full. Almost no space is left after such a write.
+   * Recognizes a full disk. A file system that becomes full makes a short write, which LMDB reports
+   * as "input/output error". Almost no space is left after such a write.
    */
   static int meaning(int result, long usableBytes) {
     return result == IO_ERROR && usableBytes < NEARLY_FULL_BYTES ? NO_SPACE : result;

@@ -17,10 +17,12 @@ import org.lmdbjava.Meta;
 import org.lmdbjava.TargetName;
 
 /**
- * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls it. Each library is
+ * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls LMDB. Each library
+ * is
  * loaded from {@code java.library.path} if a file there has the same name as in the library's jar.
- * Otherwise it is unpacked once into a directory of the member. By themselves, lmdbjava and jffi
- * would unpack them into the temporary directory at every start.
+ * Otherwise the library is unpacked once into a directory of the member. By themselves, lmdbjava
+ * and jffi
+ * would unpack the libraries into the temporary directory at every start.
  */
 final class LmdbLibrary {
   private static final String PACKED = "org/lmdbjava/native/";
@@ -107,7 +109,8 @@ final class LmdbLibrary {
   }
 
   /**
-   * Whether musl is the C library of this process. The presence of its loader is not enough: it can
+   * Whether musl is the C library of this process. The presence of musl's loader does not prove
+   * this, because musl can
    * be installed alongside another C library, to build programs for musl.
    *
    * @param maps the files that the process has mapped

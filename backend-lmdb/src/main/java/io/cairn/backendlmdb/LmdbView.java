@@ -18,15 +18,15 @@ import org.lmdbjava.TxnFlags;
 /**
  * A read transaction, which prevents the reuse of the pages that it sees.
  *
- * <p>Reads do not modify the transaction, so any number of threads may read. Only the first use of
- * a table modifies it, which happens when a cursor is opened.
+ * <p>Reads do not modify the transaction, so any number of threads may read. The exception is
+ * opening a cursor, because the first use of a table modifies the transaction.
  */
 final class LmdbView implements StorageView {
   private final LmdbEngine engine;
   private final Txn<MemorySegment> txn;
   private final Pins pins = new Pins(this::free);
 
-  /** Held while a cursor is opened; no other lock is taken with it. */
+  /** Held while a cursor is being opened. It is never held together with another lock. */
   private final Object opening = new Object();
 
   /** Creates a view that owns one pin of the engine. */

@@ -15,7 +15,8 @@ import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
 /**
- * Applies mutations in one write transaction. Its cursors, one per table, end with the transaction.
+ * Applies mutations in one write transaction. The writer has one cursor per table. The cursors are
+ * closed with the transaction.
  *
  * <p>Values are copied once, from the heap into the page: LMDB reserves the space and returns its
  * address.

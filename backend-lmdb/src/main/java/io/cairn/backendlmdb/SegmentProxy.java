@@ -37,7 +37,7 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
     return MemorySegment.ofArray(bytes.array()).asSlice(bytes.offset(), bytes.length());
   }
 
-  /** Compares in key order: by unsigned bytes, with a prefix before longer keys. */
+  /** Compares keys as unsigned bytes. A key sorts before any longer key of which it is a prefix. */
   static int compare(MemorySegment one, MemorySegment other) {
     long at = one.mismatch(other);
     if (at < 0 || at == one.byteSize() || at == other.byteSize()) {

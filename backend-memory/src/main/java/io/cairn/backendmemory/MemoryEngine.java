@@ -30,11 +30,11 @@ final class MemoryEngine implements StorageEngine {
   /**
    * The roots of all tables after the last commit; neither the array nor a tree in it ever changes.
    * Written by commits under the monitor, read by any thread that opens a view or asks for the
-   * size. It is one reference, so no reader sees a part of a commit.
+   * size. A commit replaces this single reference, so readers see each commit atomically.
    */
   private volatile Tree[] published;
 
-  /** Written under the monitor; read without it where a stale value is harmless. */
+  /** Written under the monitor. It is read without the monitor where a stale value is harmless. */
   private volatile Condition condition = Condition.OPEN;
 
   MemoryEngine(List<Table> tables) {
@@ -130,8 +130,8 @@ final class MemoryEngine implements StorageEngine {
   }
 
   /**
-   * Returns the published trees, unless the engine is closed. Closing sets the condition before it
-   * drops the trees.
+   * Returns the published trees, or throws if the engine is not open. The trees are read before the
+   * check, because closing sets the condition before dropping the trees.
    */
   private Tree[] openTrees() {
     Tree[] trees = published;

@@ -5,8 +5,8 @@ import io.cairn.spi.store.Bytes;
 import java.util.Arrays;
 
 /**
- * A node of a {@link Tree}. It may be changed only by the edit that created it; once that edit is
- * published it never changes again.
+ * A node of a {@link Tree}. Only the edit that created a node may change the node. Once that edit
+ * is published, the node is immutable.
  *
  * <p>All leaves have the same depth, and only the root may be empty.
  */

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the next version of a {@link Tree}.
  *
- * <p>A node is copied the first time this edit changes it and changed in place from then on, so a
- * large batch of ascending keys copies one path and then only fills new leaves. If a key is
+ * <p>An edit copies a node on the first write, and changes the copy in place from then on. A large
+ * batch of ascending keys therefore copies one path and then only fills new leaves. If a key is
  * appended to a full leaf, the leaf is not split in half; the key starts a new leaf. That keeps the
  * leaves of a table of ascending keys full.
  */
@@ -35,7 +35,7 @@ final class TreeEditor {
   }
 
   void delete(Bytes key) {
-    // The smallest key above this one is the key followed by a zero byte.
+    // The immediate successor of a key is that key followed by a zero byte.
     byte[] next = new byte[key.length() + 1];
     key.copyTo(next, 0);
     deleteRange(key, Bytes.of(next));

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The name under which RocksDB finds a directory.
  *
- * <p>RocksDB's binding passes paths in JNI's modified UTF-8. That differs from the file system's
- * name for characters above U+FFFF, and for all non-ASCII characters if the locale is not UTF-8.
- * Such a directory is held open and named by its descriptor in {@code /proc}. A symbolic link would
+ * <p>RocksDB's binding passes paths in JNI's modified UTF-8. That encoding differs from the file
+ * system's encoding for characters above U+FFFF, and for all non-ASCII characters if the locale is
+ * not UTF-8.
+ * A directory whose path has such characters is held open and named by its descriptor in {@code
+ * /proc}. A symbolic link would
  * need a writable directory with a plain name, which a container may not have.
  */
 final class NativeDirectoryName implements AutoCloseable {
@@ -40,7 +42,8 @@ final class NativeDirectoryName implements AutoCloseable {
     this.handle = handle;
   }
 
-  /** The name of {@code directory}, which must exist. It is valid until it is closed. */
+  /** Returns the name of an existing {@code directory}. The name is valid until the returned object
+   * is closed. */
   static NativeDirectoryName open(Path directory) {
     String path = directory.toString();
     byte[] bytes = path.getBytes(Charset.forName(System.getProperty("sun.jnu.encoding"), UTF_8));

@@ -12,7 +12,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/** Iterates with an iterator of RocksDB, which starts to read ahead by itself in long scans. */
+/** A cursor over a RocksDB iterator. The iterator reads ahead automatically in long scans. */
 final class RocksDbCursor implements Cursor {
   private enum Position {
     BEFORE,

@@ -19,8 +19,8 @@ final class RocksDbDirectory {
   private RocksDbDirectory() {}
 
   /**
-   * Throws if the directory has an unknown table (S12), or data files without the file {@code
-   * CURRENT}, with which RocksDB would create an empty database.
+   * Throws if the directory has an unknown table (S12). Also throws if the directory has data files
+   * but no {@code CURRENT} file, because RocksDB would then create an empty database.
    */
   static void check(Path directory, NativeDirectoryName name, List<Table> tables) {
     if (!Files.exists(directory.resolve("CURRENT"))) {

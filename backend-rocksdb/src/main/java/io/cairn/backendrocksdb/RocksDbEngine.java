@@ -51,7 +51,8 @@ final class RocksDbEngine implements StorageEngine {
 
   private final Path directory;
 
-  /** RocksDB's own lock does not detect that one process opens a directory under two names. */
+  /** The directory lock. RocksDB's own lock does not detect that one process opens a directory
+   * under two names. */
   private final DirectoryLock lock;
 
   private final NativeDirectoryName name;
@@ -61,7 +62,7 @@ final class RocksDbEngine implements StorageEngine {
   private final Map<Table, ColumnFamilyHandle> families;
   private final EngineLifecycle lifecycle = new EngineLifecycle(this::free);
 
-  /** Held during a reclaim, so that close can wait for it. */
+  /** Held during a reclaim, so that close can wait for the reclaim. */
   private final ReentrantLock reclaiming = new ReentrantLock();
 
   /** Guarded by the write lock. */
@@ -156,7 +157,8 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * Writes the batch. If it has to wait for background writes, their rate limit is lifted until the
+   * Writes the batch. If the batch has to wait for background writes, their rate limit is lifted
+   * until the
    * next barrier. Otherwise that limit would also bound the speed of a snapshot or a restore.
    */
   private void write() throws RocksDBException {
@@ -211,8 +213,8 @@ final class RocksDbEngine implements StorageEngine {
   /**
    * Returns when the files and the manifest that names them are synced.
    *
-   * <p>RocksDB 11.8 may end a flush of several families too early if a flush that it started
-   * automatically is still in progress: it then compares the write buffer id of one family with
+   * <p>RocksDB 11.8 may end a flush of several families too early if an automatic flush is still in
+   * progress. RocksDB then compares the write buffer id of one family with
    * that of another family. So each family that still has a buffer to flush is flushed again
    * separately. That keeps the families consistent, because there is no commit between the two
    * flushes.

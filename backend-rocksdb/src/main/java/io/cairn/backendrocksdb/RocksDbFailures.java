@@ -51,8 +51,8 @@ final class RocksDbFailures {
   }
 
   /**
-   * Translates an I/O error. RocksDB uses one code for all of them, so only the message tells them
-   * apart.
+   * Translates an I/O error. RocksDB uses one code for all I/O errors, so only the message tells
+   * them apart.
    */
   private static StorageException ofIo(String message, RocksDBException e) {
     // One of RocksDB's files refers to a file that is missing.

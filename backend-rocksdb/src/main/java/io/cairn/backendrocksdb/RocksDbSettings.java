@@ -26,7 +26,8 @@ import org.rocksdb.WriteOptions;
  * The RocksDB configuration. All of these are native objects that live as long as the database.
  *
  * <p>{@code memoryBytesMax} is divided into quarters: one for the write buffer of the tables being
- * written, one for the one being flushed, one for the block cache; the last quarter is reserved for
+ * written, one for the buffer being flushed, and one for the block cache. The last quarter is
+ * reserved for
  * allocations that RocksDB does not bound. Memory that the write buffers cannot use goes to the
  * cache.
  *
@@ -78,7 +79,8 @@ final class RocksDbSettings implements AutoCloseable {
   private static final long LOG_BYTES_MAX = 1 << 20;
   private static final int LOGS_KEPT = 2;
 
-  /** RocksDB subtracts this many from its open file limit, for files other than data files. */
+  /** The number of file descriptors that RocksDB reserves for files other than data files. RocksDB
+   * subtracts this number from its open file limit. */
   private static final int OTHER_FILES = 10;
 
   /**
@@ -105,7 +107,8 @@ final class RocksDbSettings implements AutoCloseable {
 
   /**
    * The options for {@link RocksDbEngine#reclaim}. Closing the engine cancels a merge through a
-   * flag in these options. They must not be freed before then, because RocksDB reads the flag while
+   * flag in these options. The options must stay allocated until the engine is closed, because
+   * RocksDB reads the flag while
    * it merges, and the engine may be closed at any time.
    */
   final CompactRangeOptions merges;
@@ -156,7 +159,7 @@ final class RocksDbSettings implements AutoCloseable {
             .setExclusiveManualCompaction(false)
             .setAllowWriteStall(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
-            // A merge can be cancelled only if this flag is set up before it begins.
+            // A merge can be cancelled only if this flag is set up before the merge begins.
             .setCanceled(false);
   }
 
@@ -185,8 +188,8 @@ final class RocksDbSettings implements AutoCloseable {
         .setTableFormatConfig(blocks)
         .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES_MAX)
         .setMaxWriteBufferNumber(2)
-        // Tables with few, frequently changed keys get a smaller buffer: they fill it slowly, and
-        // RocksDB allocates an eighth of the buffer size at a time.
+        // Tables with few, frequently changed keys get a smaller buffer: such tables fill the
+        // buffer slowly, and RocksDB allocates an eighth of the buffer size at a time.
         .setWriteBufferSize(
             table.keys() == KeyOrder.ASCENDING
                 ? writeBufferBytes

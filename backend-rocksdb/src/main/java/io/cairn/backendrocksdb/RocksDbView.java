@@ -13,7 +13,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/** A snapshot of RocksDB, which keeps its files and buffers alive. */
+/** A RocksDB snapshot. The snapshot keeps the files and buffers that it needs alive. */
 final class RocksDbView implements StorageView {
   private final RocksDbEngine engine;
   private final RocksDB database;

@@ -5,8 +5,8 @@ import io.cairn.spi.store.Bytes;
 import org.rocksdb.RocksIterator;
 
 /**
- * Copies keys and values from an iterator into chunks on the heap that are never reused: one copy
- * per entry, but no allocation.
+ * Copies keys and values from an iterator into chunks on the heap that are never reused. An entry
+ * costs one copy but no allocation.
  *
  * <p><b>Threads.</b> One at a time.
  */

@@ -9,13 +9,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs checkpoints, which copy SQLite's log into its file, while commits and views continue.
+ * Runs checkpoints concurrently with commits and views. A checkpoint copies SQLite's log into the
+ * data file.
  *
  * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the
  * log and no view needs the log. The next commit then restarts the log. Under constant commits, a
  * concurrent checkpoint may never reach the end. So when the log has become long, the writer runs a
  * checkpoint itself, without concurrent commits; most of the log is in the file by then. Only views
- * that are older than the log's end can keep it growing, for as long as they are open.
+ * that are older than the log's end can keep the log growing, for as long as they are open.
  */
 final class Checkpoints implements AutoCloseable {
   /** The amount of uncheckpointed log at which the background thread starts a checkpoint. */
@@ -93,8 +94,8 @@ final class Checkpoints implements AutoCloseable {
   }
 
   /**
-   * Empties the log and truncates its file, unless a view needs it; there must be no concurrent
-   * commit.
+   * Empties the log and truncates the log file, unless a view needs the log. The caller must
+   * prevent concurrent commits.
    */
   void truncate() throws SQLException {
     run("TRUNCATE");

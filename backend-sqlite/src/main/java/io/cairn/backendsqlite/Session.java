@@ -27,7 +27,7 @@ final class Session implements AutoCloseable {
 
   private final Connection connection;
 
-  /** Guarded by this, which is never held during a call of SQLite. */
+  /** Guarded by this. The lock is never held during a call into SQLite. */
   private final Map<String, Deque<PreparedStatement>> idle = new LinkedHashMap<>();
 
   Session(Connection connection) {

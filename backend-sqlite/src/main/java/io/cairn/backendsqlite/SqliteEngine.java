@@ -131,7 +131,8 @@ final class SqliteEngine implements StorageEngine {
     }
   }
 
-  /** Makes a small synced commit, which also syncs everything before it in SQLite's log. */
+  /** Makes a small synced commit. That sync also makes all earlier commits in SQLite's log durable.
+   */
   private void sync() throws SQLException {
     checkpoints.requireWorking();
     if (unsynced) {
@@ -169,8 +170,8 @@ final class SqliteEngine implements StorageEngine {
   }
 
   /**
-   * Moves the last pages of the file into free ones and truncates the file, a few pages at a time,
-   * and empties the log.
+   * Moves the last pages of the file into free pages and truncates the file, a few pages at a time.
+   * Then empties the log.
    */
   @Override
   public void reclaim() {

@@ -49,7 +49,8 @@ final class SqliteLibrary {
               + e.getMessage(),
           e);
     } finally {
-      // The property must not redirect another copy of the driver in an embedding application.
+      // Clear the property, so that it does not affect another copy of the driver in an embedding
+      // application.
       if (setsPath) {
         System.clearProperty(PATH_PROPERTY);
       }

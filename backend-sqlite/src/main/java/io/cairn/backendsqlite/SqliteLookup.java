@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks up keys, several with one statement if possible: running a statement costs more than
- * finding a key.
+ * Looks up keys in batches where possible, because running a statement costs more than finding a
+ * key.
  */
 final class SqliteLookup {
   /**
-   * The maximum number of keys per statement. It bounds the values that are buffered to be reported
-   * in order.
+   * The maximum number of keys per statement. Values are buffered so that they can be reported in
+   * order, and this limit bounds that buffer.
    */
   private static final int KEYS_AT_ONCE = 16;
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Turns mutations into multi-row statements. Each statement has an overhead, so one statement with
  * 32 rows takes a third of the CPU time of 32 single-row statements.
  *
- * <p>Consecutive puts, or deletions, of one table are collected and executed in order before any
- * other mutation, or at the end.
+ * <p>Consecutive puts to one table are batched, and so are consecutive deletions. A batch is
+ * executed in order before any other mutation, or at the end.
  */
 final class SqliteWriter {
   /** The numbers of rows that a statement may have, largest first. */

@@ -5,11 +5,11 @@
  * <p>A table is a SQL table of keys and values without row ids. Commits go to SQLite's write-ahead
  * log and are not synced ({@code synchronous=NORMAL}); a barrier is one small commit that is synced
  * ({@code FULL}). Because the log is one sequence of frames with chained checksums, everything
- * before it is then durable too. A checkpoint copies the log into the file, on a dedicated
+ * before that commit is then durable too. A checkpoint copies the log into the file, on a dedicated
  * connection and thread, and syncs the log first. So a crash always leaves a prefix of the commits.
  *
- * <p>There is one connection for writing, one for checkpoints, and a pool for views, each of which
- * is a read transaction for as long as it is open.
+ * <p>There is one connection for writing, one for checkpoints, and a pool for views. Each view is a
+ * read transaction for as long as it is open.
  *
  * <p>The package knows nothing of the content of tables, and does not expose JDBC types. Start
  * reading at {@link io.cairn.backendsqlite.SqliteEngine}.

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Forwards TCP connections on loopback, and delays the data in each direction as a longer network
- * path does. Bandwidth is not limited, except by the data that the relay holds.
+ * path does. Only the size of the relay's buffer limits the bandwidth.
  */
 final class DelayingRelay implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;

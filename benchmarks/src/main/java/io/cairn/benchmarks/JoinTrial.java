@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 
 /**
- * A new member joins a large cluster under writes. Measures how long that takes, and how much it
- * slows down the writes.
+ * Measures how long a new member takes to join a large cluster under write load, and how much the
+ * join slows down the writes.
  */
 final class JoinTrial implements Trial {
   private static final int MEGABYTE = 1 << 20;

@@ -78,7 +78,8 @@ final class MemberProcess {
     return folder.resolve("data");
   }
 
-  /** Starts the process as a member of {@code cluster}, without waiting for it. */
+  /** Starts the process as a member of {@code cluster}, without waiting for the member to be ready.
+   */
   void launch(String cluster, boolean existing) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command(cluster, existing));
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
@@ -87,7 +88,7 @@ final class MemberProcess {
     process = disk == null ? builder.start() : disk.start(builder);
   }
 
-  /** Changes the delay of a member that was prepared with a slow disk. */
+  /** Changes the sync delay. The member must have been prepared with a slow disk. */
   void delaySyncsBy(Duration delay) {
     Objects.requireNonNull(disk).delayBy(delay);
   }

@@ -88,7 +88,7 @@ record Row(Kind kind, int size, int inFlight) {
       return meaning;
     }
 
-    /** Whether this kind is measured together with another, and cannot be requested alone. */
+    /** Whether this kind is measured together with another kind, and cannot be requested alone. */
     private boolean isByproduct() {
       return this == COMPACTINGTAIL || this == JOINTIME;
     }

@@ -6,7 +6,7 @@ import io.cairn.benchmarks.load.LoadResult;
 /**
  * The values of one server in one repetition of a row. Values that a row does not have are NaN.
  *
- * @param value in the unit of the row
+ * @param value the measured value, in the unit of the row
  * @param p99Micros the latency that 99 % of the requests do not exceed
  * @param cpuMicros server CPU per request
  * @param generatorShare the load generator's share of a core

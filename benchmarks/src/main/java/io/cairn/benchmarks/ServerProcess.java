@@ -99,7 +99,7 @@ final class ServerProcess implements AutoCloseable {
     return (System.nanoTime() - begun) / 1e9;
   }
 
-  /** Stops the server and waits for it. */
+  /** Stops the server and waits for it to exit. */
   void stop() throws IOException, InterruptedException {
     members.forEach(MemberProcess::terminate);
     for (MemberProcess member : members) {
@@ -115,7 +115,7 @@ final class ServerProcess implements AutoCloseable {
     return load(List.of(leader().endpoint()), workload, warmSeconds, seconds);
   }
 
-  /** Runs a load against one member, whether it leads or not. */
+  /** Runs a load against one member, which need not be the leader. */
   LoadResult load(MemberProcess member, Workload workload, double warmSeconds, double seconds)
       throws IOException {
     return load(List.of(member.endpoint()), workload, warmSeconds, seconds);
@@ -144,7 +144,7 @@ final class ServerProcess implements AutoCloseable {
 
   /**
    * Runs a load against the leader. After {@code warmSeconds}, starts an event and measures until
-   * it completes.
+   * the event completes.
    */
   LoadResult loadConcurrently(
       Workload workload, double warmSeconds, double secondsMax, Supplier<? extends Future<?>> event)
@@ -158,7 +158,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Adds a member without data, and promotes it as soon as the leader considers it up to date.
+   * Adds a member without data, and promotes it as soon as the leader considers the member up to
+   * date.
    * Returns the time taken, in seconds. May run concurrently with a load.
    */
   double join() throws IOException, InterruptedException {

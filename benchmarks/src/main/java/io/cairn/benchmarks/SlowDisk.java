@@ -31,7 +31,7 @@ final class SlowDisk {
     delay = changed;
   }
 
-  /** Starts a process on this disk. A thread delays its syncs until it exits. */
+  /** Starts a process on this disk. A thread delays the process's syncs until the process exits. */
   Process start(ProcessBuilder builder) throws IOException {
     CompletableFuture<Process> started = new CompletableFuture<>();
     Thread.ofPlatform()

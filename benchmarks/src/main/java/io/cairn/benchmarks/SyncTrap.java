@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * A seccomp filter that stops each {@code fsync} and {@code fdatasync} until it is released. The
+ * A seccomp filter that blocks each {@code fsync} and {@code fdatasync} until that call is
+ * released. The
  * filter applies to the thread that installs it, and to the processes that this thread starts
- * afterwards. Other system calls are not slowed, as they would be under a tracer.
+ * afterwards. Unlike a tracer, the filter does not slow down other system calls.
  *
- * <p>It needs Linux 5.19 on x86-64 or arm64. The constants are those of seccomp_unotify(2).
+ * <p>The filter needs Linux 5.19 on x86-64 or arm64. The constants are those of seccomp_unotify(2).
  */
 @SuppressWarnings("restricted")
 final class SyncTrap implements AutoCloseable {
@@ -55,7 +56,8 @@ final class SyncTrap implements AutoCloseable {
   private final MethodHandle syscall;
   private final int listener;
 
-  /** Installs the filter on the calling thread, which keeps it until it ends. */
+  /** Installs the filter on the calling thread. The filter stays in effect until the thread exits.
+   */
   SyncTrap() throws IOException {
     String system = System.getProperty("os.name") + " " + System.getProperty("os.arch");
     Calls known = CALLS.get(system);

@@ -37,14 +37,14 @@ interface Trial {
   /** How long a load runs before it is measured. */
   double SETTLE_SECONDS = 0.5;
 
-  /** Returns those of {@code rows} that this trial measures. */
+  /** Returns the subset of {@code rows} that this trial measures. */
   List<Row> of(List<Row> rows);
 
   /** Measures each of {@code rows} once. */
   void run(Contender contender, List<Row> rows, Settings settings, BiConsumer<Row, Sample> results)
       throws IOException, InterruptedException;
 
-  /** Puts {@code count} keys, one after another. */
+  /** Puts {@code count} keys in sequential order. */
   static void fill(ServerProcess server, int count) throws IOException {
     server.load(Workload.of(Operation.PUT, 256, count).inSequence(), count);
   }

@@ -49,7 +49,7 @@ final class UsersTrial implements Trial {
   }
 
   /**
-   * Measures the load with authentication enabled. It runs between two loads without
+   * Measures the load with authentication enabled. This load runs between two loads without
    * authentication, because a server gets faster over time.
    */
   private static Sample withUsers(

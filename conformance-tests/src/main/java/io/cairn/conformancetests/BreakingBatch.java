@@ -32,7 +32,7 @@ final class BreakingBatch extends AbstractList<Mutation> {
         });
   }
 
-  /** Runs {@code atLast} before it returns its last mutation. */
+  /** Returns a batch that runs {@code atLast} before yielding its last mutation. */
   static List<Mutation> thatRuns(Runnable atLast, Mutation... mutations) {
     return new BreakingBatch(List.of(mutations), atLast);
   }

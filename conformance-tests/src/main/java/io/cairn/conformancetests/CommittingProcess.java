@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A process that commits until it is killed, or that exits right after a given durability barrier,
- * while the engine may still have work in progress. After each barrier it appends the number of the
- * last batch that the barrier covers to a report file.
+ * A process that commits until it is killed. Alternatively, the process exits right after a given
+ * durability barrier, while the engine may still have work in progress. After each barrier, the
+ * process appends the number of the last durable batch to a report file.
  */
 final class CommittingProcess {
   /**
-   * The memory budget. It is small, so that an engine that flushes when its memory is full also
-   * flushes between barriers.
+   * The memory budget. Some engines flush when their memory is full. The budget is small so that
+   * these engines also flush between barriers.
    */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 
@@ -36,8 +36,9 @@ final class CommittingProcess {
   private CommittingProcess() {}
 
   /**
-   * Arguments: backend, directory, native directory, report, seed, the number of barriers before it
-   * exits (or 0), and the backend's jars unless it is on the class path.
+   * Arguments: backend, directory, native directory, report, seed, the number of barriers before
+   * the process exits (or 0), and the backend's jars. The jars are omitted if the backend is on the
+   * class path.
    */
   public static void main(String[] arguments) throws IOException, CannotRunException {
     endWithParentProcess();

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Selects the flaws that a run plants to check that a kit detects them.
+ * Selects the flaws to plant in a test run. The run checks that a kit detects these flaws.
  *
  * <p>Every run draws a few flaws, from the same source as {@link Seeds}. {@code -Dcairn.flaws=all}
  * tries every flaw, and {@code -Dcairn.flaws=A,B} tries only the named ones.

@@ -94,8 +94,8 @@ final class RandomHistory {
   }
 
   /**
-   * Closes the engine without a barrier and reopens it. A prefix of the batches must remain, or
-   * nothing if the engine is not durable.
+   * Closes the engine without a barrier and reopens it. A durable engine must keep a prefix of the
+   * batches. Any other engine must be empty.
    */
   private void reopen() {
     kept.forEach(each -> each.view().close());

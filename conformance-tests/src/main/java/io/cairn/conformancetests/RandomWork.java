@@ -41,7 +41,7 @@ final class RandomWork {
     this.random = random;
   }
 
-  /** The number of the last batch that a state has; 0 if it has none. */
+  /** The number of the last batch in {@code state}; 0 if the state contains no batch. */
   static long lastBatch(StoredTables state) {
     Bytes number = state.table(META).get(NUMBER);
     return number == null ? 0 : Long.parseLong(number.toUtf8());
@@ -83,7 +83,8 @@ final class RandomWork {
     read(List.of(view), state);
   }
 
-  /** Reads at random from several views of the same state, and compares the results with it. */
+  /** Reads at random from several views of the same state, and compares the results with {@code
+   * state}. */
   void read(List<StorageView> views, StoredTables state) {
     Table table = TABLES.get(random.nextInt(TABLES.size()));
     if (random.nextBoolean()) {

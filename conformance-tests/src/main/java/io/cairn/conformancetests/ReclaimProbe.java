@@ -33,8 +33,9 @@ final class ReclaimProbe {
   private static final Duration WAIT_MIN = Duration.ofMillis(20);
 
   /**
-   * The shortest stall that counts as blocking if the thread did not wait for a JVM lock. It is
-   * longer, because a wait for a native lock cannot be distinguished from a busy machine.
+   * The shortest stall that counts as blocking if the thread did not wait for a JVM lock. This
+   * threshold is higher than {@link #WAIT_MIN}, because a wait for a native lock cannot be
+   * distinguished from a busy machine.
    */
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 

@@ -42,8 +42,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The contract of {@code io.cairn.spi.storage}, rule by rule.
  *
  * <p>A backend's test extends this class and names the backend; see {@link StorageFixture}. The
- * superclass has the rules on contents (S1, S2, S3, S5, S6); those on crashes, failures, files and
- * lifecycle are here.
+ * superclass has the rules on contents (S1, S2, S3, S5, S6). This class has the rules on crashes,
+ * failures, files and lifecycle.
  */
 public abstract class StorageConformance extends StorageContentRules {
   private static final int LOOKS = 100;
@@ -299,8 +299,8 @@ public abstract class StorageConformance extends StorageContentRules {
         allocated[round] = engine.size().allocatedBytes();
       }
 
-      // The test wrote 32 MiB. An engine that reuses space needs much less space than three rounds
-      // write.
+      // The test wrote 32 MiB. An engine that reuses space stays well below 12 MiB, the amount that
+      // three rounds write.
       assertThat(allocated[allocated.length - 1]).isLessThan(12L << 20);
       assertThat(engine.size().inUseBytes()).isLessThanOrEqualTo(engine.size().allocatedBytes());
     }
@@ -428,8 +428,8 @@ public abstract class StorageConformance extends StorageContentRules {
     }
 
     /**
-     * Tests closing during a reclaim. A reclaim takes a long time, so a server may be stopped while
-     * one is in progress.
+     * Tests closing during a reclaim. A reclaim takes a long time, so a server may be stopped
+     * during a reclaim.
      */
     @Test
     void reclaimingIsRefusedOnceTheEngineCloses() throws Exception {
@@ -583,7 +583,7 @@ public abstract class StorageConformance extends StorageContentRules {
   }
 
   /**
-   * Whether a thread terminates without help. A thread that is waiting at 100 consecutive checks is
+   * Whether a thread terminates by itself. A thread that is waiting at 100 consecutive checks is
    * assumed to be blocked by the test. Shorter waits, such as for class loading, are ignored.
    */
   private static boolean ends(Thread thread) {

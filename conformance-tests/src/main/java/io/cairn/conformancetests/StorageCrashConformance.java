@@ -22,17 +22,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules that need child processes, most of which are killed. They apply to backends with the
+ * The rules that need child processes. The tests kill most of these processes. The rules apply to
+ * backends with the
  * capability {@code durable}.
  *
  * <p>The child finds the backend by name through {@link java.util.ServiceLoader}, so the backend
- * must be listed there.
+ * must be registered as a service provider.
  */
 public abstract class StorageCrashConformance extends StorageSuite {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final int KILLS = 3;
 
-  /** The jars of the backend; none if it is on the class path. */
+  /** The jars of the backend; empty if the backend is on the class path. */
   List<Path> jars() {
     return List.of();
   }

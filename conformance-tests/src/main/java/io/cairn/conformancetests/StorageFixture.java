@@ -7,8 +7,8 @@ import io.cairn.spi.storage.StorageBackend;
 @FunctionalInterface
 public interface StorageFixture {
   /**
-   * Returns a new instance. The suite opens engines with it in directories that the suite cleans
-   * up.
+   * Returns a new backend instance. The suite uses it to open engines, and cleans up their
+   * directories afterwards.
    */
   StorageBackend backend();
 }

@@ -14,8 +14,8 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 
 /**
- * The backends in some jars, loaded as the server loads plugin jars: they can access the JDK, the
- * SPI and each other, but neither the kit nor its libraries.
+ * The backends in a set of jars. The jars are loaded in the same way as the server's plugin jars.
+ * They can access the JDK, the SPI and each other, but not the kit or its libraries.
  */
 public final class StorageJars {
 
@@ -30,7 +30,8 @@ public final class StorageJars {
   /**
    * Searches jars, and directories of jars or classes.
    *
-   * @throws CannotRunException if one cannot be read, or has a backend that cannot be examined
+   * @throws CannotRunException if a jar or directory cannot be read, or has a backend that cannot
+   * be examined
    */
   public static StorageJars open(List<String> places) throws CannotRunException {
     StorageJars opened = new StorageJars(SubjectJars.of(places).paths());

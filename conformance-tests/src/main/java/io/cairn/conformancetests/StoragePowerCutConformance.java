@@ -18,7 +18,7 @@ import org.opentest4j.TestAbortedException;
  * Rule S4 under simulated power cuts, which lose the writes and the file names that were not
  * synced.
  *
- * <p>The backend must be listed for {@link java.util.ServiceLoader}. The test needs Linux and
+ * <p>The backend must be registered with {@link java.util.ServiceLoader}. The test needs Linux and
  * {@code strace}; without them it is skipped. See {@link io.cairn.conformancetests.powercut} for
  * the model of the disk.
  */
@@ -37,7 +37,7 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     return defaultImages();
   }
 
-  /** The jars of the backend; none if it is on the class path. */
+  /** The jars of the backend; empty if the backend is on the class path. */
   List<Path> jars() {
     return List.of();
   }

@@ -28,7 +28,8 @@ final class StorageRules {
   static final String P5 = "P5";
 
   /**
-   * The ID for random histories. It is not a separate rule: their failures may concern any rule.
+   * The ID under which random histories are reported. It is not a separate rule, because a random
+   * history can fail on any rule.
    */
   static final String ALL = "S1-S13";
 

@@ -53,7 +53,7 @@ abstract class StorageSuite {
 
   @AfterEach
   final void closeEngines() {
-    // Close in reverse order, and not through close(), which modifies the list.
+    // Close the engines in reverse order. Do not use this class's close(), which modifies the list.
     for (StorageEngine engine : open.reversed()) {
       engine.close();
     }
@@ -72,7 +72,8 @@ abstract class StorageSuite {
     return backend().descriptor();
   }
 
-  /** Whether the backend keeps data across a restart; if not, the report notes it. */
+  /** Whether the backend keeps data across a restart. For a backend that does not, a note is added
+   * to the report. */
   final boolean durable(TestReporter reporter) {
     boolean offered = descriptor().offers(StorageBackend.DURABLE);
     if (!offered) {
@@ -98,7 +99,8 @@ abstract class StorageSuite {
     try {
       Files.createSymbolicLink(link, target);
     } catch (IOException | UnsupportedOperationException e) {
-      // If the cause is anything other than missing support for links, this call fails too.
+      // Create a plain file to rule out other causes. This call succeeds only if the cause was
+      // missing support for links.
       Files.createFile(link);
       assumeThat(e).as("this file system supports symbolic links").isNull();
     }
@@ -118,7 +120,7 @@ abstract class StorageSuite {
     return engine;
   }
 
-  /** Closes an engine and removes it from those that are closed after the test. */
+  /** Closes an engine and removes it from the list of engines to close after the test. */
   final void close(StorageEngine engine) {
     open.remove(engine);
     engine.close();
@@ -168,7 +170,7 @@ abstract class StorageSuite {
     return drain(view.scan(table, Bytes.EMPTY, Bytes.EMPTY));
   }
 
-  /** Everything that a cursor visits, in its order, as text; the cursor is closed. */
+  /** Returns all entries of a cursor as strings, in cursor order, and closes the cursor. */
   static Map<String, String> drain(Cursor cursor) {
     Map<String, String> entries = new LinkedHashMap<>();
     try (cursor) {

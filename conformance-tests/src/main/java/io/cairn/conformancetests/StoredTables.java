@@ -67,7 +67,7 @@ final class StoredTables {
     }
   }
 
-  /** The entries of a range, in order or in reverse; an empty {@code to} means to the end. */
+  /** The entries of a range, in order or in reverse; an empty {@code to} means no upper bound. */
   Map<Bytes, Bytes> range(Table table, Bytes from, Bytes to, boolean reverse) {
     NavigableMap<Bytes, Bytes> entries = table(table);
     if (!to.isEmpty() && from.compareTo(to) >= 0) {

@@ -30,7 +30,7 @@ public final class TemporaryFolders {
     }
   }
 
-  /** Removes a directory with everything in it, which must not be in use. */
+  /** Deletes a directory recursively. The directory must not be in use. */
   public static void delete(Path folder) {
     try {
       Files.walkFileTree(folder, new Deletion());

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * unsent responses.
  *
  * <p>grpc-java buffers any number of messages. It reports only whether the buffered bytes are below
- * a threshold. This class sets that threshold to one byte, so that it learns when the buffer is
- * empty, and counts the bytes that it has added since then.
+ * a threshold. This class sets that threshold to one byte, to learn when the buffer is empty. The
+ * class counts the bytes added since the buffer was last empty.
  */
 @OnLane("event loop of the call")
 public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlines.Timed {
@@ -48,7 +48,7 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
   private int deferredRequests;
   private boolean isClosed;
 
-  /** Wraps {@code call} on the thread on which grpc-java starts it. */
+  /** Wraps {@code call}. This must run on the thread on which grpc-java starts the call. */
   public BridgedCall(ServerCall<Bytes, Reply> call, MemoryAccount account) {
     this.call = call;
     this.account = account;
@@ -117,8 +117,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
       throw new StoreException(new Reason.ClientMemoryExhausted());
     }
     MethodDescriptor.MethodType type = getMethodDescriptor().getType();
-    // Charge only the start of a large response, because a separate reservation covers it. Watch
-    // responses have no such reservation.
+    // Charge only the start of a large response, because a separate reservation covers the
+    // response. Watch responses have no such reservation.
     unsentBytes +=
         MESSAGE_BYTES
             + (type.clientSendsOneMessage()
@@ -173,7 +173,7 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
     return call.getMethodDescriptor();
   }
 
-  /** Receives the events of grpc-java on its threads, and handles them on the loop. */
+  /** Receives events on grpc-java's threads, and handles the events on the event loop. */
   private final class Events extends Listener<Bytes> {
     private final Executor loop;
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the calls of a connection whose deadlines have passed.
+ * Enforces the deadlines of the calls on one connection.
  *
  * <p>Nearly every call has a deadline, and completes long before the deadline. The calls are
  * therefore kept in an unordered list, and one timer waits for the earliest deadline seen. With
@@ -48,7 +48,7 @@ public final class CallDeadlines {
     return entry;
   }
 
-  /** Cancels the timer, which would keep the connection in memory. */
+  /** Cancels the timer, which would otherwise keep the connection in memory. */
   public void close() {
     if (timer != null) {
       timer.cancel(false);
@@ -109,7 +109,7 @@ public final class CallDeadlines {
 
   /** A call whose client may have set a deadline. */
   interface Timed {
-    /** The time until the deadline; {@link Long#MAX_VALUE} without one. */
+    /** The time until the deadline; {@link Long#MAX_VALUE} if there is no deadline. */
     long remainingNanos();
   }
 }

@@ -40,7 +40,8 @@ public final class CallEnvironment {
   /** The open streams that never end by themselves, in no particular order. */
   private final Set<EndlessCall> endless = ConcurrentHashMap.newKeySet();
 
-  /** Written by the thread that drains, read by each new stream after it has been registered. */
+  /** Written by the draining thread. Each new stream registers itself first and then reads this
+   * flag. */
   private volatile boolean draining;
 
   /** Written before the first call begins, and read by the event loops. */
@@ -63,14 +64,14 @@ public final class CallEnvironment {
     this.metrics = metrics;
   }
 
-  /** Sets the store, which a transport gets after it has begun to listen. */
+  /** Sets the store. A transport starts listening before the store is available. */
   public void serve(StoreService served) {
     store = served;
   }
 
   /**
-   * Fails if {@code caller} has not logged in and therefore may not send a large request. Services
-   * without a store have no logins.
+   * Checks that {@code caller} has logged in, which is required to send a large request. The check
+   * always passes for services without a store.
    */
   public CompletionStage<?> authorizeLargeRequest(Caller caller) {
     StoreService served = store;
@@ -110,7 +111,8 @@ public final class CallEnvironment {
   }
 
   /**
-   * The status for a failure. A failure that is not a refusal is an internal error, and is logged.
+   * Returns the status for a failure. Any failure other than a refusal is logged as an internal
+   * error.
    */
   public Status statusOf(Throwable failure) {
     Throwable cause =

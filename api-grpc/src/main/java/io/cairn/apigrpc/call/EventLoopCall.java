@@ -58,16 +58,16 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   @Nullable EventLoopCall nextInQueue;
 
   /**
-   * The actions to run at the end, newest first, or {@link #ENDED}. Written by any thread that
-   * registers an action, and once by the loop that ends the call; compare-and-set decides which of
-   * them came first.
+   * The actions to run at the end, newest first, or {@link #ENDED}. Any thread may register an
+   * action, and the loop writes {@link #ENDED} once. Compare-and-set orders these writes.
    */
   private final AtomicReference<@Nullable EndAction> endActions = new AtomicReference<>();
 
   /**
    * The memory reservation of the response; null until a thread opens it. Written under the call's
-   * lock by any thread. The loop that ends the call reads it after it has set {@link #ENDED}; the
-   * thread that opens the account checks for {@link #ENDED} afterwards. So one of the two threads
+   * lock by any thread. The loop that ends the call first sets {@link #ENDED} and then reads this
+   * field. The thread that opens the account checks for {@link #ENDED} afterwards. So one of the
+   * two threads
    * closes the account.
    */
   private volatile ResponseMemoryLimiter.@Nullable Account account;
@@ -111,10 +111,10 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   public abstract void receive(Bytes message);
 
   /**
-   * Takes ownership of the request's memory reservation, which may still be queued. The call
-   * releases it when the call has ended and no component needs the request any more.
+   * Takes ownership of the request's memory reservation, which may still be queued. The reservation
+   * is released when the call has ended and no component needs the request any more.
    *
-   * @return false if the call does not need the reservation after it has received the request
+   * @return false if the call does not need the reservation once the request has arrived
    */
   public boolean hold(RequestMemoryLimiter.Place place) {
     return false;
@@ -124,7 +124,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   public abstract void halfClosed();
 
   /**
-   * Picks up the results that another thread stored in the call's fields before it queued the call.
+   * Picks up the results that another thread stored in the call's fields before queuing the call.
    * Until then those fields belong to that thread. This is called even if the call has ended
    * meanwhile, so that the results can be released.
    */
@@ -133,7 +133,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   /** Makes as much progress as is possible now; {@link #isClosed} is false. */
   public abstract void proceed();
 
-  /** Releases the call's resources in the store. It is called once, however the call ended. */
+  /** Releases the call's resources in the store. This method runs exactly once, regardless of how
+   * the call ended. */
   public abstract void release();
 
   /**
@@ -148,9 +149,10 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Ends the call unless its caller may send a large request.
+   * Checks that the caller may send a large request, and fails the call otherwise.
    *
-   * @param whenPassed runs on the loop, before this returns if the store responds at once
+   * @param whenPassed runs on the loop if the check passes. If the store responds at once, the
+   * action runs before this method returns
    */
   public final void requireLogin(Runnable whenPassed) {
     CompletableFuture<?> login = environment.authorizeLargeRequest(caller).toCompletableFuture();
@@ -209,8 +211,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Runs a step on the loop, for events that come from neither the stream nor the queue. If the
-   * step throws, the call fails.
+   * Runs a step on the loop, and fails the call if the step throws. Use this for events from
+   * sources other than the stream and the queue.
    */
   public final void run(Runnable step) {
     try {
@@ -366,7 +368,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     if (check != null) {
       check.end();
     }
-    // The transport holds no more memory for the call, not even an unread response.
+    // Release the reservation. The transport no longer holds any memory for the call, even if the
+    // response was never read.
     ResponseMemoryLimiter.Account response = account;
     if (response != null) {
       response.end();

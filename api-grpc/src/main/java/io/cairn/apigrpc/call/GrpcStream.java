@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries one call over an HTTP/2 stream. The services send no metadata of their own.
  *
- * <p>Messages that need not be in memory at once bypass {@link #sendMessage}: they are written to
+ * <p>Messages that are never held in memory as a whole bypass {@link #sendMessage}: they are
+ * written to
  * {@link #http2} part by part, between the headers and the trailers.
  */
 @OnLane("event loop of the connection")
@@ -31,7 +32,7 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
   private final Attributes attributes;
   private final RequestHeaders headers;
 
-  // The call. This field and the next are null while the call is being created, and if it was
+  // The call. This field and the next are null while the call is being created, and if the call was
   // refused during creation.
   private @Nullable EventLoopCall call;
   private @Nullable RequestReader requests;

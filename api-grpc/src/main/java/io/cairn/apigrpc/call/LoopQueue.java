@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread that finds the queue empty wakes the loop; other threads only add. So a batch of
  * results from the store needs one wake-up per loop, not one per result, and the store's thread
  * does not write responses. (With 64 requests in flight over 8 connections and one completing
- * thread, this took 15 to 20 microseconds of CPU per put on two busy cores, and writing from the
- * completing thread took 38; with 256 in flight there was no difference.) The queue is a list that
- * is linked through the calls themselves, so adding allocates nothing. It is bounded by the open
- * calls, each of which is in it at most once.
+ * thread, this took 15 to 20 microseconds of CPU per put on two busy cores. Writing from the
+ * completing thread took 38 microseconds. With 256 in flight there was no difference.) The queue is
+ * a list that
+ * is linked through the calls themselves, so adding allocates nothing. Each call is queued at most
+ * once, so the number of open calls bounds the queue's length.
  *
  * <p><b>Threads.</b> {@link #add} may be called by any thread; calls run only on the loop, in the
  * order in which they were added.
@@ -32,7 +33,8 @@ public final class LoopQueue implements Runnable, Executor {
   private final EventExecutor loop;
 
   /**
-   * The head of a linked list of calls, newest first. Adding threads push calls, and the loop takes
+   * The head of a linked list of calls, newest first. Producer threads push calls, and the loop
+   * takes
    * the whole list. The compare-and-set publishes earlier writes to the call's fields.
    */
   private final AtomicReference<@Nullable EventLoopCall> newest = new AtomicReference<>();
@@ -47,7 +49,7 @@ public final class LoopQueue implements Runnable, Executor {
     return loop;
   }
 
-  /** Makes this the queue of the calling thread, which must be the loop's. */
+  /** Binds this queue to the calling thread, which must be the event loop's thread. */
   public void bind() {
     CURRENT.set(this);
   }
@@ -62,7 +64,7 @@ public final class LoopQueue implements Runnable, Executor {
     return queue;
   }
 
-  /** Queues {@code call} to run on the loop. It must not be in the queue already. */
+  /** Queues {@code call} to run on the loop. The call must not be in the queue already. */
   public void add(EventLoopCall call) {
     EventLoopCall before = newest.get();
     while (true) {
@@ -78,8 +80,8 @@ public final class LoopQueue implements Runnable, Executor {
   }
 
   /**
-   * Runs {@code task} on the loop, unless the loop has ended. The loop is woken only if it sleeps,
-   * but each task takes an entry in its queue.
+   * Runs {@code task} on the loop, unless the loop has stopped. Only a sleeping loop is woken, but
+   * every task takes an entry in the loop's task queue.
    */
   @Override
   public void execute(Runnable task) {

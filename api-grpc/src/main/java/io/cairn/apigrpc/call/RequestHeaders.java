@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The headers of a gRPC request, divided into those of the protocol and the call's metadata. */
+/** The headers of a gRPC request, divided into protocol headers and call metadata. */
 public final class RequestHeaders implements RequestMetadata.Headers {
   private static final String GRPC = GrpcHeaders.CONTENT_TYPE;
   private static final String[] NONE = {};
@@ -50,7 +50,7 @@ public final class RequestHeaders implements RequestMetadata.Headers {
     return headers.method.isEmpty() || headers.path.isEmpty() ? null : headers;
   }
 
-  /** The error response if this is not a gRPC request that the server supports; otherwise null. */
+  /** Returns null for a supported gRPC request, and the error response for any other request. */
   public @Nullable HeaderBlock refusal() {
     if (!isGrpc(contentType)) {
       return GrpcHeaders.httpError(415, StatusMapping.invalidContentType(contentType));
@@ -107,7 +107,7 @@ public final class RequestHeaders implements RequestMetadata.Headers {
     return bytes;
   }
 
-  /** Adds a header field. Returns false if a request must not have that field. */
+  /** Adds a header field. Returns false if the field is forbidden in a request. */
   private boolean add(String name, String value) {
     boolean isValid = true;
     switch (name) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestMetadata {
 
-  /** The identity in the certificate of a call's connection, if the listener requires one. */
+  /** The identity in the client certificate of a call's connection. It is set if the listener
+   * requires client certificates. */
   public static final Attributes.Key<TlsIdentity> IDENTITY = Attributes.Key.create("identity");
 
   /** The memory account of a call's connection. */
@@ -35,7 +36,8 @@ public final class RequestMetadata {
   /** The headers of a call, other than those of the protocol. */
   @FunctionalInterface
   public interface Headers {
-    /** The first value of a header, with U+FFFD for bytes that cannot be decoded; or null. */
+    /** Returns the first value of a header, or null if the header is absent. Bytes that cannot be
+     * decoded become U+FFFD. */
     @Nullable String first(Metadata.Key<String> key);
   }
 
@@ -60,7 +62,8 @@ public final class RequestMetadata {
   /**
    * The caller of {@code call}.
    *
-   * @param identity the identity in the client's certificate, if the listener requires one
+   * @param identity the identity in the client's certificate, if the listener requires client
+   * certificates
    */
   public static Caller caller(Headers headers, @Nullable TlsIdentity identity, Caller.Call call) {
     String token = headers.first(TOKEN);
@@ -78,7 +81,7 @@ public final class RequestMetadata {
         call);
   }
 
-  /** The host and port of a connection's client; empty if it has none. */
+  /** The host and port of a connection's client; empty if the client has no such address. */
   public static String remoteAddress(Attributes connection) {
     if (!(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address)) {
       return "";

@@ -19,19 +19,22 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits the data of a stream into request messages, and delivers them as the call asks for them:
- * small ones at once, large ones when the {@link RequestMemoryLimiter} has memory for them.
+ * Splits the data of a stream into request messages, and delivers the messages on demand. Small
+ * messages are delivered at once. Large messages wait until the {@link RequestMemoryLimiter} has
+ * memory for them.
  *
- * <p>Data stays outside the heap until its message is complete and wanted. Flow control keeps it
- * below {@link #WINDOW_BYTES}, so the rest of a large request stays with the client. The size of a
+ * <p>Data stays outside the heap until its message is complete and the call has asked for it. Flow
+ * control keeps the buffered data below {@link #WINDOW_BYTES}, so the rest of a large request stays
+ * with the client. The size of a
  * request is known from its prefix. A large request is admitted only if its caller has logged in;
- * then the client may send all of it. Data that has not been admitted is charged to the connection.
+ * then the client may send the whole request. Data that has not been admitted is charged to the
+ * connection.
  */
 @OnLane("event loop of the connection")
 public final class RequestReader {
   /**
    * The number of bytes that a client may send on a call before its request is admitted. A small
-   * request fits.
+   * request fits into this window.
    */
   public static final int WINDOW_BYTES = RequestMemoryLimiter.SMALL_BYTES + 1024;
 
@@ -156,7 +159,8 @@ public final class RequestReader {
     }
   }
 
-  /** Removes the first message; null if it is incomplete, has to wait, or has ended the call. */
+  /** Removes and returns the first message. Returns null if the message is incomplete, has to wait,
+   * or has caused the call to fail. */
   private @Nullable Bytes next() {
     long length = held.length();
     long missing = held.missing();

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large response stays in memory until its client has read it. Without this check, a few
  * suspended clients would hold the whole budget of the {@link ResponseMemoryLimiter} as long as
- * their connections exist. A client that makes any progress may be arbitrarily slow, and a client
- * may pause while no call lacks memory.
+ * their connections exist. A client that makes progress is never cut off, however slow it is. A
+ * client may also pause as long as all calls have enough memory.
  */
 @OnLane("event loop of the connection")
 final class StalledClientCheck implements Runnable {

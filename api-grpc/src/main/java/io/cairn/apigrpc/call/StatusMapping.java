@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The codes and messages of every refusal, as etcd 3.7 sends them.
  *
- * <p>Clients of every language compare the messages, several for equality, so they must match
+ * <p>Clients of every language inspect the messages, and several clients compare them for equality.
+ * The messages must therefore match
  * etcd's exactly. For two refusals, etcd sends a different code than it declares, and so does this
  * class: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are sent as {@code
  * UNKNOWN}. Messages that etcd does not have begin with {@code cairn:}.
@@ -287,7 +288,8 @@ public final class StatusMapping {
 
   /**
    * Whether {@code reason} applies to every call, or to every call with the same metadata. etcd
-   * checks this before it calls a service, so the status code is the same for all services.
+   * checks such conditions before it calls a service, so the status code is the same for all
+   * services.
    */
   public static boolean concernsEveryCall(Reason reason) {
     return reason instanceof Reason.NotSupportedForLearner
@@ -348,7 +350,7 @@ public final class StatusMapping {
         "unknown method " + method + " for service " + service);
   }
 
-  /** The path of a call is not made of a service and a method. */
+  /** The status for a path that does not consist of a service name and a method name. */
   static Status malformedMethodName(String path) {
     return Status.UNIMPLEMENTED.withDescription("malformed method name: \"" + path + "\"");
   }

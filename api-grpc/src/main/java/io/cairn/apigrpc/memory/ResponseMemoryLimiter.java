@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
  *       decides when.
- *   <li>Any other read is aborted, releases its memory, and waits in the queue to start again with
- *       twice as much memory as it last needed. A read may use twice the budget if no other read is
+ *   <li>Any other read is aborted, releases its memory, and waits in the queue. The read then
+ * restarts with twice as much memory as it last needed. A read may use twice the budget if no other
+ * read is
  *       in flight; a larger read is always refused. A queued read waits as long as its client waits
  *       and earlier calls make progress.
- *   <li>A response that is complete already waits in the same queue only for a while, because its
- *       memory is in use. After that it is refused.
+ *   <li>A response that is already complete waits in the same queue. The wait has a timeout,
+ * because the response occupies memory meanwhile. After the timeout, the response is refused.
  * </ul>
  *
  * <p>A call that holds memory never waits, so there is no deadlock. The queue is served in order;
@@ -78,7 +79,7 @@ public final class ResponseMemoryLimiter {
   public ResponseMemoryLimiter(long capacity, long stalledMillis) {
     this.capacity = capacity;
     this.stalledMillis = stalledMillis;
-    // Each call needs memory for two parts: one is read while the other is written.
+    // Each call needs memory for two parts: one part is read while the other is written.
     long atOnce = capacity / (2 * LongRangeResult.PART_BYTES);
     this.streamingSlots = new StreamingSlots(Math.clamp(atOnce, 1, SLOTS_MAX), stalledMillis);
   }
@@ -207,8 +208,9 @@ public final class ResponseMemoryLimiter {
     }
 
     /**
-     * Completes when the account has {@code bytes}, perhaps at once, or fails as {@link #await}
-     * says. An account that holds memory never waits, because others may wait for that memory.
+     * Reserves {@code bytes} in total. The result completes when the memory is granted, or fails as
+     * described for {@link #await}. An account that holds memory never waits, because other calls
+     * may wait for that memory.
      */
     public CompletableFuture<Void> claim(long bytes) {
       Waiting claim;
@@ -340,8 +342,8 @@ public final class ResponseMemoryLimiter {
   }
 
   /**
-   * Handles the timeout of a queued call. The call fails, unless it may keep waiting and other
-   * calls have released memory.
+   * Handles the timeout of a queued call. The timeout restarts if the call is allowed to keep
+   * waiting and other calls have released memory. Otherwise the call fails.
    */
   private void timedOut(Waiting line) {
     List<Waiting> granted;

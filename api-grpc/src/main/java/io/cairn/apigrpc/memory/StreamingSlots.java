@@ -77,7 +77,7 @@ public final class StreamingSlots {
     }
 
     /**
-     * Called when sending begins. From then on, the client determines how long others wait.
+     * Called when sending begins. From then on, the client determines how long other calls wait.
      *
      * @param cutOff ends the call; runs on any event loop
      */

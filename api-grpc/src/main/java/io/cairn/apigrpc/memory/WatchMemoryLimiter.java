@@ -18,19 +18,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of all watch streams together, so that clients that do not read can neither
- * exhaust memory nor delay the events of clients that do.
+ * Bounds the memory of all watch streams together. Stalled clients therefore cannot exhaust memory
+ * or delay the events of other clients.
  *
- * <p>A message is sent in pieces, the next one when the operating system has accepted the previous
- * one. Two kinds of data take memory meanwhile, and each may take half of the budget:
+ * <p>A message is sent in pieces. Each piece is sent after the operating system has accepted the
+ * previous piece. Two kinds of data take memory meanwhile, and each kind may take half of the
+ * budget:
  *
  * <ul>
  *   <li><b>Pieces</b> in the network's buffers. The size of a piece is a share of the free budget,
  *       so that stalled streams always leave memory for the others. {@link #PIECE_BYTES_MIN} is
  *       always allowed, because a stream takes more memory than that in any case.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
- *       which watchers of the same keys share; an array counts once. When the budget is exhausted,
- *       the streams that have held their events for longest drop those events, and read them again
+ *       which watchers of the same keys share; a shared array is counted once. When the budget is
+ * exhausted,
+ *       the streams that have held their events the longest drop those events. These streams reread
+ * the events from the store
  *       when their clients continue to read. A stream that needs memory again waits in a queue;
  *       messages that fit into a piece never wait.
  * </ul>
@@ -47,7 +50,7 @@ public final class WatchMemoryLimiter {
 
   /**
    * How long a stream may keep its events in memory while other streams wait. A client that keeps
-   * reading receives them in less time.
+   * reading receives the events in less time.
    */
   static final long HOLD_MILLIS = 250;
 
@@ -57,7 +60,7 @@ public final class WatchMemoryLimiter {
 
   /**
    * The bytes of pieces that the operating system has not accepted. Each loop adds and subtracts
-   * its own.
+   * the bytes of its own pieces.
    */
   private final AtomicLong pieceBytes = new AtomicLong();
 
@@ -86,7 +89,7 @@ public final class WatchMemoryLimiter {
 
   /**
    * Counts a piece that was passed to the network. A negative number means that the operating
-   * system has accepted it.
+   * system has accepted the piece.
    */
   public void addPiece(int bytes) {
     pieceBytes.addAndGet(bytes);
@@ -97,7 +100,7 @@ public final class WatchMemoryLimiter {
     return pieceBytes.get();
   }
 
-  /** The bytes of events in memory, and of those that are being read again. */
+  /** The total size of the events that are in memory or are being read again. */
   synchronized long eventBytes() {
     return eventBytes;
   }
@@ -119,7 +122,8 @@ public final class WatchMemoryLimiter {
       this.bytes = sizeOf(runs);
     }
 
-    /** The events; null if they have to be read again, which {@link #await} starts. */
+    /** Returns the events, or null if they are no longer in memory. Call {@link #await} to read
+     * them again. */
     public @Nullable List<Bytes> runs() {
       synchronized (WatchMemoryLimiter.this) {
         return runs;
@@ -204,7 +208,7 @@ public final class WatchMemoryLimiter {
   /**
    * Keeps the events of a message on {@code loop}, if there is memory for them.
    *
-   * @param readAgain runs on the loop when there is memory for them again
+   * @param readAgain rereads dropped events; runs on the loop when memory is available
    */
   public Events hold(EventExecutor loop, List<Bytes> runs, Runnable readAgain) {
     Events events = new Events(loop, runs, readAgain);

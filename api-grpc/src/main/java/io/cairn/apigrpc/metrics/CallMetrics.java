@@ -76,7 +76,7 @@ public final class CallMetrics implements MetricSource {
     };
   }
 
-  /** A code as gRPC's library for Go writes it: {@code NotFound}. */
+  /** Returns the name of a code as grpc-go spells it, such as {@code NotFound}. */
   private static String nameOf(Status.Code code) {
     if (code == Status.Code.OK) {
       return "OK";

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a range that does not fit into memory to a client of the gateway. Unlike {@link
- * StreamedResponse} it announces no length, and reads a part only after the previous one has been
+ * StreamedResponse}, this class does not announce a length. It reads a part only after the previous
+ * part has been
  * written.
  */
 @OnLane("event loop of the connection")

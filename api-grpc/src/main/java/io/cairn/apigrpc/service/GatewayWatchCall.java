@@ -15,7 +15,7 @@ import io.grpc.ServerCall;
 
 /**
  * A watch stream for an {@code HttpFrontend}. The frontend writes complete messages, and limits how
- * many are queued for its clients.
+ * many messages are queued for its clients.
  */
 public final class GatewayWatchCall extends WatchStreamCall {
   private final WatchMetrics.StreamTimes times;

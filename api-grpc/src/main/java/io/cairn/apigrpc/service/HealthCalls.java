@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * gRPC's standard health service. As in etcd, it knows only the server as a whole, whose name is
- * empty. The server is serving until it drains. A learner refuses these calls, so that clients that
- * balance by health leave it out.
+ * empty. The server is serving until it drains. A learner refuses these calls, so that health-based
+ * load balancing skips the learner.
  */
 final class HealthCalls {
 
@@ -52,7 +52,7 @@ final class HealthCalls {
   /** Fails if this member refuses every call of {@code caller}. */
   private static CompletionStage<ServingStatus> statusOfServer(
       ClusterService cluster, Caller caller) {
-    // Credentials do not matter here, not even invalid ones.
+    // Health checks ignore credentials, even invalid credentials.
     Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
     // Probe the member with the cheapest call that a learner refuses.
     return cluster
@@ -130,7 +130,7 @@ final class HealthCalls {
     @Override
     public void drain() {
       loop.execute(() -> {
-        // Also ends watches of an unknown service, because stopping waits for all calls.
+        // Close watches of an unknown service too, because shutdown waits for all calls.
         if (!isClosed() && (!"".equals(service) || tell(ServingStatus.NOT_SERVING))) {
           closeOk();
         }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A stream of lease renewals: one response per request, in order.
  *
  * <p>The next request is read only after the client has accepted the response to the previous one,
- * so that no queue is needed. The stream ends when the client half-closes it, or with any refusal.
+ * so that no queue is needed. The stream ends when the client half-closes it, or when a request is
+ * refused.
  */
 final class KeepAliveCall extends EventLoopCall
     implements BiConsumer<LeaseService.@Nullable KeptAlive, @Nullable Throwable>,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call with one request and a response in parts. Each part is requested from the store when the
- * client can accept it.
+ * client can accept more data.
  */
 final class ServerStreamingCall<Q, P> extends EventLoopCall {
 
@@ -50,7 +50,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
   private final MemoryCharge requestCharge = memory().newCharge();
 
   /**
-   * The charge for a large part that the client has not read. It is unused if the store has
+   * The charge for a large part that the client has not read. The charge is unused if the store has
    * reserved memory for the part.
    */
   private final MemoryCharge partCharge = memory().newCharge();
@@ -87,7 +87,7 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
       close(StatusMapping.moreThanOneRequest());
       return;
     }
-    // The memory charge covers the message and the keys that the store derives from it.
+    // The memory charge covers the message and the keys that the store derives from the message.
     require(requestCharge, 3L * message.length());
     request = decoder.decode(message);
   }

@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a message that is too large to hold in memory.
  *
- * <p>Its length is sent first, then part after part: the next part is read while one is being
- * written. The message therefore takes the memory of two parts, however large it is and however
+ * <p>The length is sent first, followed by the parts. The next part is read while the current part
+ * is being written. The message therefore takes the memory of two parts, however large it is and
+ * however
  * slowly the client reads.
  *
  * <p>A part may fail after the message has begun: compaction may have removed its revision, or the
  * engine is damaged. If the trailers came in the middle of a message, clients would only report a
- * broken stream. So the rest of the announced length is filled with a field that no version of the
- * message has, and clients get the status with the reason.
+ * broken stream. So the rest of the announced length is filled with a field that is unknown in
+ * every version of the message. Clients then get the status with the reason.
  */
 @OnLane("event loop of the connection")
 final class StreamedResponse {
@@ -39,8 +40,8 @@ final class StreamedResponse {
   private final Reply tail;
 
   /**
-   * The tag of the filler: a bytes field, number 15, whose length always takes {@link #FILLER_HEAD}
-   * - 1 bytes.
+   * The tag of the filler, which is a bytes field with number 15. The field's length is always
+   * encoded in {@link #FILLER_HEAD} - 1 bytes.
    */
   private static final int FILLER_TAG = 15 << 3 | 2;
 
@@ -205,7 +206,7 @@ final class StreamedResponse {
   private void written(boolean isTaken, boolean last) {
     writing = false;
     if (!isTaken || call.isClosed()) {
-      // The stream has ended, and the call with it.
+      // The stream is closed, so the call has ended too.
       return;
     }
     if (slot != null) {

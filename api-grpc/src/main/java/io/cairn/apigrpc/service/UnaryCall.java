@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * the call. An immediate result is written at once. A result that completes later, on a lane of the
  * store, is stored in {@link #result} or {@link #failure} and written by the loop.
  *
- * <p>The memory of the request stays charged to the connection until the store has responded, even
- * if the client cancels the call or disconnects, because the store keeps it that long.
+ * <p>The memory of the request stays charged to the connection until the store has responded,
+ * because the store keeps the request until then. This applies even if the client cancels the call
+ * or disconnects.
  */
 final class UnaryCall<Q, R> extends EventLoopCall
     implements BiConsumer<@Nullable R, @Nullable Throwable> {
@@ -58,18 +59,19 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** Whether the call may wait indefinitely for its response, as a lock request does. */
   private final boolean isWaiting;
 
-  /** The memory charge for the request; null while the charge for the stream covers it. */
+  /** The memory charge for the request; null while the charge for the stream covers the request. */
   private @Nullable MemoryCharge charge;
 
   private long requestBytes;
 
   private @Nullable Q request;
 
-  /** The reservation of a large request. The loop sets it before it calls the store. */
+  /** The reservation of a large request. The loop sets this field before calling the store. */
   private RequestMemoryLimiter.@Nullable Place place;
 
   /**
-   * Whether the request has been passed to the store, which keeps it in memory until it responds.
+   * Whether the request has been passed to the store. The store keeps the request in memory until
+   * the response is ready.
    */
   private boolean asked;
 
@@ -99,8 +101,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public boolean hold(RequestMemoryLimiter.Place theOneRequest) {
-    // A waiting call must not keep a reservation, which would block the large requests of all other
-    // clients.
+    // A waiting call must not keep a reservation, because that would block the large requests of
+    // all other clients.
     if (place != null || isWaiting) {
       return false;
     }
@@ -244,7 +246,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
     }
   }
 
-  /** Sends a response that keeps its reservation until the client has read it. */
+  /** Sends a large response. The reservation is held until the client has read the response. */
   private void finishLarge(Reply reply) {
     finish(reply);
     if (call instanceof ResponseClient client) {

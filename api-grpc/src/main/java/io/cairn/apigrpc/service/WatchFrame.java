@@ -13,8 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A message of a watch stream as it is sent: gRPC's prefix, a few fields, and the events. It stores
- * how much of it has been written, but not the events, which may be dropped from memory meanwhile.
+ * A message of a watch stream as it is sent: gRPC's prefix, a few fields, and the events. This
+ * object tracks how much of the message has been written. It does not hold the events, because they
+ * may be dropped from memory meanwhile.
  */
 @OnLane("event loop of the connection")
 final class WatchFrame {

@@ -73,7 +73,8 @@ final class WatchOutput {
   }
 
   /**
-   * Begins a piece with the rest of the latest message. It has to be ended by {@link #flush}.
+   * Begins a piece with the rest of the latest message. The caller must finish the piece with
+   * {@link #flush}.
    *
    * @return false if nothing can be written now; the source is called when that changes
    */
@@ -174,15 +175,15 @@ final class WatchOutput {
       kept.restore(runs);
       reading = false;
     } else {
-      // Compaction has removed the events, or previous values that are part of them.
+      // Compaction has removed the events, or the previous values that the events include.
       broken = true;
     }
     source.resume();
   }
 
   /**
-   * Called when the call has ended. A message that is not complete ends with a reset, which clients
-   * notice.
+   * Called when the call has ended. If a message is incomplete, the stream is reset so that the
+   * client notices.
    */
   void end() {
     if (rest != null) {

@@ -18,19 +18,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with any number of watchers: passes its client's requests to a watch stream of the store,
- * which wakes the call when there are messages. Subclasses send the messages.
+ * A call with any number of watchers. The call passes the client's requests to a watch stream of
+ * the store. That stream wakes the call when there are messages. Subclasses send the messages.
  *
- * <p>After its client has half-closed the call, messages are still sent; only the end of the call
- * ends the watchers.
+ * <p>Messages are still sent after the client has half-closed the call. The watchers stay active
+ * until the call ends.
  */
 abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.EndlessCall {
 
-  /** Null if the store has refused the stream, which has ended the call. */
+  /** Null if the store has refused the stream. In that case the call has ended. */
   private @Nullable WatchStream stream;
 
   /**
-   * Whether the call is queued on the loop, which coalesces wake-ups. Set by any thread, cleared by
+   * Whether the call is queued on the loop. This flag coalesces wake-ups. Set by any thread,
+   * cleared by
    * the loop.
    */
   private final AtomicBoolean queued = new AtomicBoolean();
@@ -42,7 +43,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
     super(environment, call, headers);
   }
 
-  /** Opens the stream; false if the store refuses it, which ends the call. */
+  /** Opens the stream. If the store refuses the stream, ends the call and returns false. */
   final boolean open(WatchService watch) {
     try {
       stream = watch.open(caller, this::resume);
@@ -115,8 +116,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
       return;
     }
     if (draining && !isWithinMessage()) {
-      // Clients reconnect only after the status for a stopped server. After any other status they
-      // give up the watch.
+      // Report a stopped server, because clients reconnect only after that status. After any other
+      // status they give up the watch.
       fail(new StoreException(new Reason.Stopped()));
       return;
     }

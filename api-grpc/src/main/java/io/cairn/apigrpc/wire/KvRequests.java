@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the requests of etcd's KV service directly into the store's requests.
  *
- * <p>Each message has a class that collects its fields, because they cannot be assigned in one
- * pass: a field may appear twice (the last one wins), and a message that is a member of a union may
- * come in parts (which are merged).
+ * <p>Each message has a class that collects its fields, because the fields cannot be assigned in
+ * one pass. A field may appear twice, in which case the last value wins. A message in a oneof may
+ * come in several parts, which are merged.
  *
  * <p><b>Failure.</b> {@link MalformedMessage}, or {@link StoreException} for a transaction with too
  * many elements.
@@ -219,7 +219,7 @@ public final class KvRequests {
     }
   }
 
-  /** Counts the elements of a transaction and of all that are nested in it. */
+  /** Counts the elements of a transaction, including the elements of nested transactions. */
   private static final class ElementLimit {
     private int left;
 

@@ -192,7 +192,8 @@ public final class MaintenanceMessages {
     };
   }
 
-  /** Protobuf's text format in one line, as etcd shows alarms, without zero fields. */
+  /** Formats an alarm as etcd does: in protobuf's text format, on one line, and without fields
+   * whose value is zero. */
   private static String text(Alarm alarm) {
     String member =
         alarm.memberId() == 0 ? "" : "memberID:" + Long.toUnsignedString(alarm.memberId()) + " ";

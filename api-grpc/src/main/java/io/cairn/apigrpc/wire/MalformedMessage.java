@@ -2,8 +2,8 @@
 package io.cairn.apigrpc.wire;
 
 /**
- * A request's bytes are not a protobuf message. It has no stack trace, because it is the client's
- * error.
+ * Thrown when a request is not a valid protobuf message. The exception has no stack trace, because
+ * the error is the client's.
  */
 public final class MalformedMessage extends RuntimeException {
 

@@ -8,8 +8,8 @@ import io.cairn.spi.store.Bytes;
  *
  * <p>Accepts and refuses the same input as protobuf's own Java parser, so that clients see no
  * difference: varints are truncated to the width of their field, unknown fields and groups are
- * skipped, nesting is limited. The one exception is a varint that continues after its tenth byte:
- * it is always refused here, while that parser accepts some of them.
+ * skipped, nesting is limited. The one exception is a varint that continues after its tenth byte.
+ * This class always refuses such varints, while protobuf's parser accepts some of them.
  *
  * <p>The usual loop is {@code for (int tag = in.tag(); tag != 0; tag = in.tag())} with a switch
  * over the tags of the known fields and {@link #skip} for all others.
@@ -44,7 +44,8 @@ public final class ProtoReader {
   }
 
   /**
-   * A reader before the first field of a message that is {@code depth} levels below the request.
+   * Creates a reader that is positioned before the first field of {@code message}. The message is
+   * nested {@code depth} levels below the request.
    */
   ProtoReader(Bytes message, int depth) {
     this.array = message.array();
@@ -106,8 +107,8 @@ public final class ProtoReader {
   }
 
   /**
-   * Begins to read a nested message in place: until {@link #leave}, {@link #tag} returns its
-   * fields.
+   * Begins to read a nested message in place. {@link #tag} returns the nested message's tags until
+   * {@link #leave} is called.
    *
    * @return the argument for {@link #leave}
    */
@@ -126,7 +127,8 @@ public final class ProtoReader {
   }
 
   /**
-   * Begins to read a packed repeated field: numbers follow while {@link #hasMore}.
+   * Begins to read a packed repeated field. The caller reads numbers as long as {@link #hasMore}
+   * returns true.
    *
    * @return the argument for {@link #leavePacked}
    */

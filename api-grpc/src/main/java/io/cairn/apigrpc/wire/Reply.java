@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * once, into the transport's buffer.
  *
  * <p>A reply is written <b>backwards</b>, last field first. Protobuf puts a length before every
- * nested message; when writing backwards, the length is known by the time it is needed, so a
- * subtraction yields the length and no separate pass is needed. Slices are referenced, not copied;
+ * nested message. Writing backwards produces the content first, so a subtraction yields the length
+ * without a separate pass. Slices are referenced, not copied;
  * only the framing goes to a small array, which is filled from its end.
  *
  * <p><b>Threads.</b> One at a time.

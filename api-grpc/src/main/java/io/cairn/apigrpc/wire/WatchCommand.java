@@ -34,8 +34,8 @@ public sealed interface WatchCommand {
         in.skip(tag);
         continue;
       }
-      // As in protobuf, a repeated oneof field is merged, and a different field of the oneof
-      // replaces it.
+      // As in protobuf, two occurrences of the same oneof field are merged. A different field of
+      // the oneof replaces the earlier field.
       if (tag != member) {
         member = tag;
         create = new CreateFields();

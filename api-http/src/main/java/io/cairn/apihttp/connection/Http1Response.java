@@ -26,7 +26,8 @@ import io.netty.handler.codec.http.LastHttpContent;
  * Sends one response over HTTP/1.1.
  *
  * <p>Each message of a stream is one chunk, because clients such as etcd3gw parse chunk by chunk.
- * Netty's encoder would need a chunk in one buffer, so it only gets the head and the end of a
+ * Netty's encoder needs a whole chunk in one buffer, so the encoder is used only for the head and
+ * the end of a
  * response.
  */
 @OnLane("event loop of the connection")
@@ -45,7 +46,8 @@ final class Http1Response implements SocketSink {
   private final Owner owner;
 
   /**
-   * Whether the client supports chunks. HTTP/1.0 clients detect the end by the connection closing.
+   * Whether the client supports chunked encoding. For an HTTP/1.0 client, closing the connection
+   * marks the end of the response.
    */
   private final boolean knowsChunks;
 

@@ -54,7 +54,7 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   /** The memory charge for queued output. The stream's own charge covers the first piece. */
   private final MemoryCharge unsent;
 
-  /** The length that the client has announced; -1 if it has not. */
+  /** The content length that the client has announced, or -1 if the length is unknown. */
   private final long contentLength;
 
   private long receivedBytes;

@@ -56,13 +56,14 @@ import org.jspecify.annotations.Nullable;
  * connection has become a WebSocket, or the client has disconnected</td></tr>
  * </table>
  *
- * <p>Requests that arrive while responding wait here, and the socket is not read further. A client
+ * <p>Pipelined requests that arrive during a response are queued here, and reading from the socket
+ * pauses. A client
  * may close its sending side after its last request, as {@code printf ... | nc} does, and still
  * gets the responses.
  */
 @OnLane("event loop of the connection")
 public final class HttpConnectionHandler extends ChannelDuplexHandler {
-  /** How long a connection may be silent between requests, or in the middle of one. */
+  /** How long a connection may be silent between requests, or in the middle of a request. */
   private static final int SILENT_SECONDS_MAX = 300;
 
   private enum State {
@@ -270,7 +271,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
   }
 
-  /** Closes the connection if the client has closed its side and no response can be expected. */
+  /** Closes the connection if the client has half-closed it and there is no response to wait for.
+   */
   private void closeIfAbandoned(ChannelHandlerContext context) {
     if (!isInputClosed || state == State.ENDED) {
       return;

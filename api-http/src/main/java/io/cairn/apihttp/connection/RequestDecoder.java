@@ -46,8 +46,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   private int headBytesMax;
 
   RequestDecoder(MemoryCharge charge) {
-    // As in etcd, a bare line feed may end a line of the head. The lines of chunks remain strict,
-    // because proxies that disagree about them can be used to smuggle requests.
+    // As in etcd, a bare line feed may end a line of the head. Chunk lines are still parsed
+    // strictly, because a proxy that parses them differently would allow request smuggling.
     super(
         new HttpDecoderConfig()
             .setMaxInitialLineLength(LINE_BYTES_MAX)
@@ -61,7 +61,7 @@ final class RequestDecoder extends HttpRequestDecoder {
   public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
     super.channelRead(context, bytes);
     // Do not charge for the line buffer of an ordinary request head. The fixed memory charge of the
-    // connection covers it, so the connection can still count as idle.
+    // connection covers that buffer, so the connection can still count as idle.
     int lineBuffer = headBytesMax > MemoryAccount.SPARE_BYTES ? 2 * headBytesMax : 0;
     charge.set(
         (long) internalBuffer().capacity()

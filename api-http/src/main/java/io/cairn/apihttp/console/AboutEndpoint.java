@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Reports the versions, plugins and health checks of this member to the console. It requires the
+ * Reports the versions, plugins and health checks of this member to the console. The endpoint
+ * requires the
  * same permission as the Status call.
  */
 record AboutEndpoint(MaintenanceService maintenance, PluginRegistry plugins) implements Endpoint {

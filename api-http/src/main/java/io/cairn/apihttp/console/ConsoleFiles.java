@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the console. Its scripts use the JSON gateway like any other client, so it has the
+ * Serves the console. Its scripts use the JSON gateway like any other client, so the console has
+ * the
  * permissions of the user who is logged in.
  */
 final class ConsoleFiles {
@@ -24,8 +25,8 @@ final class ConsoleFiles {
   private static final Pattern FILE = Pattern.compile("[a-z]+\\.(?<type>css|js)");
 
   /**
-   * Scripts and styles load only from this origin, and no other page may frame the console. It
-   * connects to other members at their advertised addresses.
+   * Scripts and styles load only from this origin, and no other page may frame the console. The
+   * console connects to other members at their advertised addresses.
    */
   private static final HttpHeaders HEADERS =
       new DefaultHttpHeaders()

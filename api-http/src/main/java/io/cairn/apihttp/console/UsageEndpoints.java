@@ -24,8 +24,8 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * Reports the number of keys and bytes in key ranges to the console. The store checks that the
- * caller may read each range. A range is written as the Base64 of its key and of its end, with a
- * comma between them.
+ * caller may read each range. A range is written as its key and its end, each in Base64, separated
+ * by a comma.
  */
 final class UsageEndpoints {
   private static final int RANGES_MAX = 32;
@@ -34,7 +34,8 @@ final class UsageEndpoints {
   private static final int RANKING_WRITES = 10_000;
   private static final int RANKED_MAX = 10;
 
-  /** Longer names are left out of a ranking, which bounds the response. */
+  /** The maximum length of a name in a ranking. Longer names are omitted to bound the size of the
+   * response. */
   private static final int NAME_BYTES_MAX = 1024;
 
   private static final Gson JSON = new Gson();
@@ -131,7 +132,7 @@ final class UsageEndpoints {
    * @param separator the byte that ends the name of a folder, or -1 for none
    */
   private record Folders(int from, int separator) {
-    /** The folder that contains {@code key}, or the key itself if it is in none. */
+    /** The folder that contains {@code key}, or the key itself if it is not in a folder. */
     Bytes entryOf(Bytes key) {
       for (int at = Math.max(from, 0); at < Math.min(key.length(), NAME_BYTES_MAX); at++) {
         if (Byte.toUnsignedInt(key.byteAt(at)) == separator) {

@@ -56,7 +56,7 @@ public record ApiError(Status.Code code, String message) {
   private static final HttpResponseStatus CANCELLED =
       HttpResponseStatus.valueOf(499, "Client Closed Request");
 
-  /** The error for a call that a gRPC client would see end with {@code status}. */
+  /** Converts the gRPC {@code status} of a call to the equivalent HTTP error. */
   public static ApiError of(Status status) {
     String text = status.getDescription();
     return new ApiError(status.getCode(), text == null ? "" : text);
@@ -134,7 +134,8 @@ public record ApiError(Status.Code code, String message) {
     };
   }
 
-  /** Refuses a request. It is a response and not a bug, so it has no stack trace. */
+  /** Thrown to refuse a request. The exception does not indicate a bug, so it has no stack trace.
+   */
   public static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory for the body of one request, which is charged to its connection.
+ * The memory for the body of one request. The memory is charged to the request's connection.
  *
- * <p>As with gRPC, a large body is not read until its client has logged in and memory has been
+ * <p>As with gRPC, a large body is read only after its client has logged in and memory has been
  * reserved for the body. Many concurrent large requests are thus served in turn instead of being
  * refused. A client that then stops sending loses its reservation if other requests are queued.
  */
@@ -49,7 +49,7 @@ public final class BodyMemory {
    * The memory for the body of {@code request}.
    *
    * @param bytesMax the longest body that is accepted; a body of unknown length reserves this much
-   * @param refuse ends the request if there is no memory for it
+   * @param refuse fails the request if there is no memory for the body
    */
   public BodyMemory(
       GatewayServices services,
@@ -134,7 +134,7 @@ public final class BodyMemory {
 
   /**
    * Called when the whole body has arrived. From now on, the caller accounts for the memory of the
-   * request that it decodes from the body.
+   * decoded request.
    */
   public void complete() {
     charge.close();

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a request that needs the store until the member has started. etcd also accepts connections
- * early and lets requests wait, and scripts that wait only for the port rely on that.
+ * Delays a request until the member has started, because the request needs the store. etcd also
+ * accepts connections
+ * early and lets requests wait. Scripts that wait only for the port rely on that.
  */
 @OnLane("event loop of the connection")
 public final class DeferredExchange implements Exchange {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param respond writes the response, now or later
  */
 public record GetEndpoint(Consumer<HttpResponder> respond) implements Endpoint {
-  /** Restricts {@code endpoint}, which must ignore the body, to {@code GET}. */
+  /** Restricts {@code endpoint} to {@code GET}. The endpoint must ignore the request body. */
   public static Endpoint only(Endpoint endpoint) {
     return (request, response) ->
         new GetEndpoint(_ -> endpoint.begin(request, response)).begin(request, response);

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Writes the response to one request, whole or as a stream, in any version of HTTP.
  *
  * <p>Endpoints run all their code through {@link #guard}, {@link #execute}, {@link #schedule} or
- * {@link #when}. An exception therefore always reaches the client, and the log if it is a bug.
+ * {@link #when}. An exception therefore always reaches the client. An exception that indicates a
+ * bug is also logged.
  */
 @OnLane("event loop of the connection")
 public final class HttpResponder implements ResponseClient {
@@ -81,7 +82,8 @@ public final class HttpResponder implements ResponseClient {
     this.log = log;
   }
 
-  /** Logs an exception of a connection, unless it only means that the client has disconnected. */
+  /** Logs an exception on a connection. Exceptions that only report a client disconnect are
+   * ignored. */
   public static void report(EventLog log, Throwable failure) {
     if (!Http2Handler.isOfNetwork(failure)) {
       StringWriter trace = new StringWriter();
@@ -111,7 +113,8 @@ public final class HttpResponder implements ResponseClient {
     return channel.eventLoop().ticker().nanoTime();
   }
 
-  /** A charge on the connection's memory account, which is released when the request ends. */
+  /** Creates a charge on the connection's memory account. The charge is released when the request
+   * ends. */
   public MemoryCharge newCharge() {
     MemoryCharge charge = ConnectionMemory.of(channel).newCharge();
     charges.add(charge);
@@ -124,7 +127,7 @@ public final class HttpResponder implements ResponseClient {
     charges.forEach(MemoryCharge::close);
   }
 
-  /** Runs {@code action}, and ends the response with the error if it throws. */
+  /** Runs {@code action}. If the action throws, the response ends with that error. */
   public void guard(Runnable action) {
     try {
       action.run();
@@ -148,7 +151,8 @@ public final class HttpResponder implements ResponseClient {
   }
 
   /**
-   * Runs {@code respond} on the event loop with the result, or sends the reason for its failure.
+   * Runs {@code respond} on the event loop when {@code result} completes. If {@code result} fails,
+   * sends the error instead.
    */
   public <T extends @Nullable Object> void when(CompletionStage<T> result, Consumer<T> respond) {
     var _ =
@@ -194,7 +198,7 @@ public final class HttpResponder implements ResponseClient {
     return state != State.PENDING;
   }
 
-  /** Whether nothing will be added to the response. The client may not have read all of it. */
+  /** Whether the whole response has been produced. The client may still be reading it. */
   public boolean isComplete() {
     return state == State.COMPLETE;
   }
@@ -243,7 +247,7 @@ public final class HttpResponder implements ResponseClient {
     send(status, TEXT, text + "\n", more.copy().set("X-Content-Type-Options", "nosniff"));
   }
 
-  /** Begins a response of unknown length, unless it has begun. */
+  /** Begins a response of unknown length. Does nothing if the response has already begun. */
   public void beginStream(String contentType, HttpHeaders more) {
     if (state == State.PENDING) {
       HttpHeaders headers = headers(contentType, more);
@@ -252,12 +256,13 @@ public final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Announces the length of the next message of a stream, which is written in several pieces. */
+  /** Announces the length of a stream's next message. That message is then written in several
+   * pieces. */
   public void announce(long messageBytes) {
     sink.announce(messageBytes);
   }
 
-  /** Sends a piece of a stream, which must be a heap buffer. */
+  /** Sends a piece of a stream. The piece must be a heap buffer. */
   public void write(ByteBuf piece, boolean endsMessage) {
     if (state == State.STREAMING) {
       sink.write(piece, endsMessage);
@@ -274,7 +279,7 @@ public final class HttpResponder implements ResponseClient {
   /**
    * Turns the connection into a WebSocket, which then carries the request's body and the response.
    *
-   * @throws ApiError.Failure if the request does not allow it
+   * @throws ApiError.Failure if the request does not allow the upgrade
    */
   public void openWebSocket(int frameBytesMax) {
     sink = sink.upgrade(request, common, frameBytesMax);

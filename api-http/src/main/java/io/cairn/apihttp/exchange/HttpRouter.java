@@ -108,8 +108,8 @@ public final class HttpRouter {
   }
 
   /**
-   * Redirects a path with double slashes. Scripts produce them by joining an address that ends with
-   * a slash and a path that begins with one.
+   * Redirects a path with double slashes. Scripts produce such paths by joining a trailing slash in
+   * the address with a leading slash in the path.
    */
   private static void redirect(QueryStringDecoder uri, HttpResponder response) {
     String path = SLASHES.matcher(uri.rawPath()).replaceFirst("/");

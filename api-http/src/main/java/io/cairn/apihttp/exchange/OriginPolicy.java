@@ -9,10 +9,12 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.util.Set;
 
 /**
- * Decides which web pages may use the store, by {@code --cors} and {@code --host-whitelist}.
+ * Decides which web pages may use the store, according to {@code --cors} and {@code
+ * --host-whitelist}.
  *
  * <p>CORS headers only keep a page from reading a response. A browser posts a form or opens a
- * WebSocket without a preflight request, so the server has to refuse those. As in etcd, every page
+ * WebSocket without a preflight request, so the server has to refuse such requests itself. As in
+ * etcd, every page
  * may do everything while neither option is set.
  */
 public final class OriginPolicy {
@@ -50,8 +52,8 @@ public final class OriginPolicy {
     if (isOpen || origin == null || isListed(origin)) {
       return true;
     }
-    // The browser hides the response from the page, because the response has no
-    // Access-Control-Allow-Origin.
+    // Reads are safe to allow. The response has no Access-Control-Allow-Origin header, so the
+    // browser hides it from the page.
     boolean onlyReads =
         (request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD))
             && !headers.contains(HttpHeaderNames.UPGRADE);

@@ -40,9 +40,9 @@ public interface ResponseSink extends ResponseClient {
   /**
    * Turns the connection into a WebSocket.
    *
-   * @param headers are added to the response that accepts the request
+   * @param headers the headers to add to the response that accepts the request
    * @return the sink of the WebSocket
-   * @throws ApiError.Failure if the request or the protocol does not allow it
+   * @throws ApiError.Failure if the request or the protocol does not allow the upgrade
    */
   default ResponseSink upgrade(HttpRequest request, HttpHeaders headers, int frameBytesMax) {
     throw new ApiError.Failure(ApiError.malformed("a WebSocket needs HTTP/1.1"));

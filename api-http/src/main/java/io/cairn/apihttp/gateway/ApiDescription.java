@@ -84,7 +84,8 @@ public final class ApiDescription {
     return object("application/json", object("schema", schema));
   }
 
-  /** A reference to the schema of {@code message}, which is added if it is new. */
+  /** Returns a reference to the schema of {@code message}. The schema is added to the document on
+   * first use. */
   private JsonObject schema(Descriptor message) {
     String name = message.getFullName();
     if (!schemas.has(name)) {

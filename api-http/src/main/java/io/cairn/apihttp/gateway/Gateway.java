@@ -60,8 +60,9 @@ public final class Gateway {
   }
 
   /**
-   * The routes, which are initialized at the first use of the gateway. Building them blocks an
-   * event loop for 50 ms, which should not delay a member's first health check.
+   * The routes, which are initialized lazily. Building them blocks an event loop for 50 ms. That
+   * work waits until the gateway is first used, so that it does not delay a member's first health
+   * check.
    */
   private static final class Routes {
     static final Map<String, Route> BY_PATH =
@@ -85,7 +86,8 @@ public final class Gateway {
     return Collections.unmodifiableMap(Routes.BY_PATH);
   }
 
-  /** Begins a streaming call with one request that does not come from the body. */
+  /** Begins a streaming call whose single request is passed as an argument instead of being read
+   * from the body. */
   public Exchange begin(
       String path,
       Message first,
@@ -140,7 +142,8 @@ public final class Gateway {
         services, route, method, JsonLines.FORMAT, request, timeoutNanos, response);
   }
 
-  /** Returns false if the client has been told to use another version (RFC 6455, 4.4). */
+  /** Opens the WebSocket. Returns false if the client was told to use another WebSocket version
+   * instead (RFC 6455, 4.4). */
   private boolean openWebSocket(HttpRequest request, HttpResponder response) {
     String version = WebSocketVersion.V13.toHttpHeaderValue();
     if (!version.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {

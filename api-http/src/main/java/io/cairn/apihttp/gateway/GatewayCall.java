@@ -42,7 +42,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   /** The factor by which a message may grow in JSON, because of Base64 and field names. */
   private static final int JSON_PER_BYTE = 2;
 
-  /** The number of queued requests of a stream at which reading pauses. */
+  /** Reading from a stream pauses when this many of its requests are queued. */
   private static final int WAITING_MAX = 16;
 
   /** The memory for the objects of a queued request, without its bytes. */
@@ -92,7 +92,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   /**
    * Begins a call.
    *
-   * @param timeoutNanos the time after which it fails, 0 for never
+   * @param timeoutNanos the timeout of the call, or 0 for no timeout
    */
   GatewayCall(
       GatewayServices services,
@@ -152,7 +152,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     deliver();
   }
 
-  /** Sends a request that does not come from the body, which is then ignored. */
+  /** Sends {@code request} to the service. The HTTP body is then ignored. */
   void send(Message request) {
     enqueue(Bytes.of(request.toByteArray()));
     input = Input.ENDED;
@@ -179,7 +179,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     }
     try {
       enqueue(RequestJson.encode(json, route.request().getDescriptorForType()));
-      // The call does not wait for the end of the body, which a WebSocket does not have.
+      // The call does not wait for the end of the body, because a WebSocket does not signal that
+      // end.
       input = method.getType().clientSendsOneMessage() ? Input.ENDED : Input.OPEN;
     } catch (IOException e) {
       refuse(ApiError.malformed(String.valueOf(e.getMessage())));
@@ -280,7 +281,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     cancel(() -> output.refuse(error));
   }
 
-  /** Ends the call on the server's side. The service sees it as a cancellation by the client. */
+  /** Ends the call on the server's side. The service sees this as a cancellation by the client. */
   private void cancel(Runnable lastOutput) {
     respond(() -> {
       closed = true;

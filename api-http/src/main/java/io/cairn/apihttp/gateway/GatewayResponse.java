@@ -37,7 +37,8 @@ final class GatewayResponse {
   private static final HttpHeaders HEADERS =
       new DefaultHttpHeaders().set("Grpc-Metadata-Content-Type", "application/grpc");
 
-  /** nginx would otherwise hold the messages of a stream back until its buffer is full. */
+  /** These headers disable buffering in nginx, which would otherwise hold messages back until its
+   * buffer is full. */
   private static final HttpHeaders STREAM_HEADERS = HEADERS.copy().set("X-Accel-Buffering", "no");
 
   private final HttpResponder response;
@@ -93,8 +94,8 @@ final class GatewayResponse {
   /**
    * Sends a message of a stream.
    *
-   * @return false if the stream must end after it
-   * @throws ApiError.Failure if there is no memory for it
+   * @return false if the stream must end after this message
+   * @throws ApiError.Failure if there is no memory for the message
    */
   boolean addMessage(Reply message) {
     long bytes = message.size();
@@ -142,7 +143,8 @@ final class GatewayResponse {
     if (!response.hasBegun() && (single != null || parts.isEmpty())) {
       error.send(response);
     } else if (single != null) {
-      // The HTTP status has already been sent, and the JSON body cannot carry an error.
+      // Cut the client off. The HTTP status has already been sent, and the JSON body cannot carry
+      // an error.
       response.cutOff();
     } else {
       endWith(() -> {

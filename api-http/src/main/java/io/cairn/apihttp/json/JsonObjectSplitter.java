@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /**
  * Splits a body into consecutive JSON objects, as they arrive.
  *
- * <p>It only finds where objects end; the parser decides whether they are well formed.
+ * <p>This class only finds where objects end; the parser decides whether they are well formed.
  */
 public final class JsonObjectSplitter {
   private static final byte[] NONE = {};

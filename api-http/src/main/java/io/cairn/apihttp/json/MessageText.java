@@ -4,7 +4,7 @@ package io.cairn.apihttp.json;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 
-/** The text of an encoded message, which is produced piece by piece as the client reads it. */
+/** The text form of an encoded message. The text is produced piece by piece as the client reads. */
 @FunctionalInterface
 public interface MessageText {
   /**

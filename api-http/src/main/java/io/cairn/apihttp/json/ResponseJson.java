@@ -55,7 +55,8 @@ public final class ResponseJson {
   /**
    * The JSON of one message.
    *
-   * @param isStreamed whether it is a line of a stream, which wraps it in an object
+   * @param isStreamed whether the message is a line of a stream; such a message is wrapped in an
+   * object
    */
   public ResponseJson(Descriptor type, boolean isStreamed) {
     this.isStreamed = isStreamed;
@@ -65,7 +66,7 @@ public final class ResponseJson {
   /**
    * The text of the message's next fields. The text of the previous fields must be complete.
    *
-   * @param isLast whether the message ends with them
+   * @param isLast whether these are the last fields of the message
    */
   public MessageText of(ByteBuffer fields, boolean isLast) {
     CodedInputStream in = CodedInputStream.newInstance(fields);

@@ -19,7 +19,7 @@ record ByteRange(int from, int to) {
   /**
    * Returns the part of {@code size} bytes that {@code request} asks for, or null for all bytes.
    * Malformed and multiple ranges are ignored, as the RFC permits. The range is empty if it begins
-   * after the end.
+   * after the end of the value.
    *
    * @param tag the current entity tag; a client that resumes with another tag gets the whole value
    */

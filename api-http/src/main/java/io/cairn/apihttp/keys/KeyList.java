@@ -23,7 +23,7 @@ final class KeyList {
 
   private KeyList() {}
 
-  /** A page of a list, with the address of the next one. */
+  /** Formats a page of a list, including the URL of the next page. */
   static String json(KeyQuery query, RangeResponse page) {
     Map<String, Object> list = new LinkedHashMap<>();
     list.put("revision", page.getHeader().getRevision());
@@ -44,7 +44,7 @@ final class KeyList {
     return JSON.toJson(list) + "\n";
   }
 
-  /** One key-value on one line. */
+  /** Formats a key-value pair as one line. */
   static String json(KeyValue kv) {
     return JSON.toJson(describe(kv));
   }

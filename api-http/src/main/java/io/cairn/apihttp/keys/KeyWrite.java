@@ -22,7 +22,8 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 
-/** Sets a key to the body of a {@code PUT}, for a limited time if the query says {@code ttl}. */
+/** Sets a key to the body of a {@code PUT}. The key expires if the query has a {@code ttl}
+ * parameter. */
 @OnLane("event loop of the connection")
 final class KeyWrite implements Exchange {
   private final StoreCalls calls;

@@ -69,7 +69,7 @@ final class StoreCalls {
   /**
    * Makes a call.
    *
-   * @param method its full name
+   * @param method the full name of the method
    * @param response any message of the response's type
    * @return the response, or an {@link ApiError.Failure}; completed on the event loop
    */
@@ -79,7 +79,7 @@ final class StoreCalls {
       throw new IllegalArgumentException("no method '" + method + "'");
     }
     // Do not charge memory after the HTTP request has ended, because the charge would never be
-    // released. That can happen when a lease is revoked late.
+    // released. A call can start that late in order to revoke a lease.
     if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
       return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
     }
@@ -89,7 +89,8 @@ final class StoreCalls {
     return call.result;
   }
 
-  /** Called when the response has been written, so that no result is in memory any more. */
+  /** Called when the response has been written. At that point the results are no longer in memory.
+   */
   void complete() {
     completed = true;
     responded.forEach(call -> call.listener.onComplete());

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. Each
  * check of a probe also has its own path.
  *
- * <p>A check sends the store an ordinary request, without credentials. Its result is null if it
- * passes, and otherwise the reason to report in the response.
+ * <p>A check sends the store an ordinary request, without credentials. A check that passes returns
+ * null. A check that fails returns the reason to report in the response.
  *
  * <p>A member that is starting is alive but not ready. It may be recovering or waiting for a
  * majority, and restarting it would not help in either case.

@@ -59,7 +59,8 @@ public final class InformationEndpoints {
   }
 
   /**
-   * Sends the variables that etcd publishes at {@code /debug/vars}, and the memory of this process.
+   * Sends the variables that etcd publishes at {@code /debug/vars}, and the memory usage of this
+   * process.
    */
   private void variables(HttpResponder response) {
     response.when(

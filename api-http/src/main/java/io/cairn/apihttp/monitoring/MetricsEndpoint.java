@@ -74,7 +74,7 @@ public final class MetricsEndpoint implements MetricSource {
   /**
    * Serves one scrape.
    *
-   * @param isStarting whether the member does not serve clients yet
+   * @param isStarting whether the member is still starting and cannot serve clients
    */
   public Exchange begin(HttpRequest request, HttpResponder response, boolean isStarting) {
     boolean gzip =

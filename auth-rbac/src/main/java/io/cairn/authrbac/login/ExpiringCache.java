@@ -20,7 +20,7 @@ final class ExpiringCache<V> {
    * A value to be cached.
    *
    * @param bytes the memory of the value
-   * @param untilMillis when it expires, by the cache's clock
+   * @param untilMillis when the value expires, according to the cache's clock
    */
   record Entry<V>(V value, int bytes, long untilMillis) {}
 

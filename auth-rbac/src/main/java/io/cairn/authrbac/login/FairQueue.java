@@ -20,16 +20,18 @@ import java.util.function.Supplier;
  * Runs slow work for unauthenticated clients, on a lane that is created on first use. The queue is
  * bounded in bytes, and clients that ask for the same job share one run.
  *
- * <p>A flood must not keep other clients out. The lane therefore alternates between the client with
+ * <p>A flood of requests must not starve other clients. The lane therefore alternates between the
+ * client with
  * the least {@link ClientLoad} and the client that has waited longest. When the queue is full, the
- * client with the greatest load is refused, whether it has just arrived or not.
+ * client with the greatest load is refused, even if that client is already queued.
  */
 @ThreadSafe
 final class FairQueue<V> {
   /** The memory of a waiter, its future, and the stages that depend on the future. */
   private static final int WAITER_BYTES = 160;
 
-  /** Bounds the cost of choosing the next waiter, which scans all of them. */
+  /** The maximum number of waiters. It bounds the cost of choosing the next waiter, which requires
+   * a scan of all waiters. */
   private static final int WAITERS_MAX = 4096;
 
   private static final long SWEEP_NANOS = 50_000_000;
@@ -37,10 +39,11 @@ final class FairQueue<V> {
   /**
    * Work for a client.
    *
-   * @param id equal for jobs that have the same result; its length is charged once for all of them
+   * @param id the deduplication key, which is equal for jobs that have the same result; its memory
+   * is charged once for all such jobs
    * @param user the name that the client claims, or an empty string
    * @param bytes further memory that the client holds while it waits
-   * @param work computes the result, or throws an exception, which counts as a failed attempt
+   * @param work computes the result; an exception counts as a failed attempt
    */
   record Job<V>(String id, String user, long bytes, Supplier<V> work) {}
 

@@ -18,7 +18,7 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
   /** The allowed clock skew between issuer and member. */
   private static final long SKEW_MILLIS = 30_000;
 
-  /** The claims of a token, or null if it is not a JSON Web Token. */
+  /** The claims of a token, or null if the token is not a JSON Web Token. */
   static @Nullable IssuerClaims parse(String token, IssuerOptions options) {
     try {
       return new IssuerClaims(JwtClaims.parse(TokenJson.payloadOf(token)), options);
@@ -34,7 +34,8 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
 
   /**
    * Checks the audience and the period of validity. The claim {@code azp} does not replace the
-   * audience: it names the client that obtained the token, which may have sent it to any service.
+   * audience. That claim only names the client that obtained the token, and the client may have
+   * sent the token to any service.
    *
    * @return when the token expires
    */
@@ -63,7 +64,8 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
   Identity identity(AccessDirectory users) {
     Map<String, Object> all = claims.getClaimsMap();
     IssuerOptions.Claim user = options.user();
-    // A name with an unpaired surrogate would change when it is encoded for the Raft log.
+    // Reject a name with an unpaired surrogate, because encoding it for the Raft log would change
+    // the name.
     if (!(find(all, user.name()) instanceof String name)
         || name.isEmpty()
         || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
@@ -91,7 +93,7 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
         .filter(role -> role.equals("root") || users.hasRole(role))
         .distinct()
         .sorted()
-        // Intern the role names. User records do the same, so the cache shares their strings.
+        // Intern the role names, so that the cache shares these strings with the user records.
         .map(String::intern)
         .toList();
   }

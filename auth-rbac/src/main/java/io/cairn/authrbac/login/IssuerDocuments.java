@@ -24,7 +24,8 @@ final class IssuerDocuments {
   /**
    * The document at {@code url}.
    *
-   * @param timeout covers everything from the name lookup to the last byte, redirects included
+   * @param timeout the time limit for everything from the name lookup to the last byte, redirects
+   * included
    */
   static String fetch(String url, SSLContext tls, Duration timeout) throws IOException {
     HttpClient client =

@@ -29,15 +29,15 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public keys of an issuer. They are read on a separate lane, since that may take seconds, and
- * only while tokens arrive.
+ * The public keys of an issuer. The keys are read on a separate lane, because a read may take
+ * seconds. Only an arriving token triggers a read.
  *
  * <table>
  *   <caption>What happens when a token arrives</caption>
  *   <tr><th>condition</th><th>effect</th></tr>
  *   <tr><td>the last read was a minute ago</td><td>the keys are read in the background</td></tr>
  *   <tr><td>the last attempt was five minutes ago</td><td>the token waits for a read</td></tr>
- *   <tr><td>none of the keys has signed it</td><td>the token waits for a read</td></tr>
+ *   <tr><td>none of the keys has signed the token</td><td>the token waits for a read</td></tr>
  *   <tr><td>no read has succeeded for an hour</td><td>the token is refused</td></tr>
  * </table>
  */
@@ -63,7 +63,7 @@ final class IssuerKeys {
   /**
    * The keys after an attempt to read them.
    *
-   * @param generation changes when the keys change
+   * @param generation a number that changes when the keys change
    * @param readNanos when the last successful attempt ended
    * @param triedNanos when the last attempt ended
    */

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param issuer the issuer's URL, as it appears in its tokens
  * @param audience the audience that tokens must name: the client id of this cluster
- * @param keys the URL or file path of the issuer's JSON Web Key Set; empty to take it from the
+ * @param keys the URL or file path of the issuer's JSON Web Key Set; empty to take the URL from the
  *     issuer's discovery document
  * @param authorities a PEM file with the CAs for the issuer's certificate; empty for the default
  *     CAs
@@ -61,7 +61,7 @@ public record IssuerOptions(
    * Requires a secure URL. An attacker who could replace the keys in transit could log in as any
    * user.
    *
-   * @throws IllegalArgumentException if {@code url} neither uses HTTPS nor points to this machine
+   * @throws IllegalArgumentException unless {@code url} uses HTTPS or points to this machine
    */
   static void requireSecure(String what, String url) {
     URI uri = URI.create(url);

@@ -52,7 +52,7 @@ final class IssuerTokens {
   /**
    * A valid token.
    *
-   * @param generation the generation of the keys that verified it
+   * @param generation the generation of the keys that verified the token
    */
   private record Verified(Identity identity, long generation, long untilMillis) {
     private Entry<Verified> entry() {
@@ -164,7 +164,8 @@ final class IssuerTokens {
     }
   }
 
-  /** A token that names no key is tried with every key of its type. */
+  /** Verifies the signature. If the token does not name a key, every key of the matching type is
+   * tried. */
   private static void requireSignature(String token, KeySet set) throws JoseException {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmConstraints(ALGORITHMS);

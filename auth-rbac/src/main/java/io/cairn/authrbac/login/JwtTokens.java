@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * token is valid on every member.
  *
  * <p>Any change of users or roles invalidates a token for requests on keys. For other requests the
- * token stays valid until {@link AccessDirectory#credentialsSince} has passed its revision, so an
- * administrator can make several changes with one token.
+ * token stays valid until {@link AccessDirectory#credentialsSince} exceeds the token's revision. An
+ * administrator can therefore make several changes with one token.
  */
 final class JwtTokens implements Tokens {
   private static final String USER = "username";

@@ -9,13 +9,14 @@ package io.cairn.authrbac.login;
  *
  * @param passwordCache recently verified passwords
  * @param passwordQueue passwords that wait to be checked or hashed
- * @param tokens the tokens of this cluster: simple ones, or the cache and queue of signed ones
+ * @param tokens the tokens of this cluster: simple tokens, or the cache and queue for signed tokens
  * @param issuerTokens the cache and queue for the tokens of an OpenID Connect issuer
  * @param issuerKeyQueue requests that wait for the keys of that issuer
  */
 record LoginMemory(
     long passwordCache, long passwordQueue, long tokens, long issuerTokens, long issuerKeyQueue) {
-  /** Enough for 150,000 simple tokens. Expired entries are found by scanning all of them. */
+  /** The memory limit, which is enough for 150,000 simple tokens. Finding the expired entries
+   * requires a scan of all entries. */
   private static final long BYTES_MAX = 40 << 20;
 
   static LoginMemory of(LoginOptions options) {

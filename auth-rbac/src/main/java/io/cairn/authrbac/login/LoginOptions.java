@@ -56,7 +56,7 @@ public record LoginOptions(
     /**
      * Signed tokens, which any member with the key accepts.
      *
-     * @param key for signing and verifying
+     * @param key the key for signing and verifying
      * @param lifetimeNanos how long a token is valid
      */
     record Jwt(SigningKey key, long lifetimeNanos) implements TokenKind {}

@@ -26,10 +26,12 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow on purpose, on a separate lane.
+ * Hashes and checks passwords with bcrypt. The work runs on a separate lane, because bcrypt is
+ * deliberately slow.
  *
- * <p>Logins with the same name and password share one check while that check is queued, and reuse a
- * successful check for a minute. If a thousand clients of one application log in at once, only one
+ * <p>Logins with the same name and password share one check while that check is queued. A
+ * successful check is cached for a minute. If a thousand clients of one application log in at once,
+ * only one
  * check runs.
  */
 @Singleton
@@ -50,7 +52,8 @@ final class Passwords {
 
   private final TokenVerifier<String> verifier;
 
-  // Incremented by any thread; gives each new hash a separate job, and so a separate salt.
+  // A counter that gives each new hash its own job, and therefore its own salt. Any thread may
+  // increment the counter.
   private final AtomicLong hashes = new AtomicLong();
 
   // Guarded by this. Computes the cache keys of logins, so that the cache holds no password.
@@ -94,7 +97,7 @@ final class Passwords {
 
   /**
    * Completes if {@code password} is the password of {@code user}, and fails with {@link
-   * Reason.AuthenticationFailed} otherwise. A failure takes the same time if the user does not
+   * Reason.AuthenticationFailed} otherwise. A failure takes equally long even if the user does not
    * exist or has no password.
    */
   CompletableFuture<?> check(

@@ -25,7 +25,7 @@ public final class PluginLogins {
   private final FairQueue<Account> queue;
   private final EventLog log;
 
-  /** The failure that was logged last. Only the lane uses it. */
+  /** The failure that was logged last. Only the lane uses this field. */
   private String logged = "";
 
   /** Runs {@code checks} in this order. */
@@ -51,7 +51,8 @@ public final class PluginLogins {
   /**
    * Finds the account. Results are not cached, so a change of the accounts takes effect at once.
    *
-   * @param fingerprint equal for logins with the same name and password, which share one check
+   * @param fingerprint the deduplication key; logins with the same name and password share one
+   * check
    */
   CompletableFuture<Account> check(
       Caller caller, String name, String password, String fingerprint) {
@@ -69,7 +70,8 @@ public final class PluginLogins {
           return account.get();
         }
       } catch (IOException | RuntimeException | LinkageError e) {
-        // Only the message of an IOException is known not to contain the password.
+        // Log the message only for an IOException. The message of any other exception might contain
+        // the password.
         failure =
             check.getClass().getName()
                 + ": "

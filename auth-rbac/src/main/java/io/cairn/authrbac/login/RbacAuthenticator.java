@@ -25,7 +25,8 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies callers by their token or, if they have none, by their certificate. Checks passwords.
+ * Identifies callers by their token or, if they have no token, by their certificate. This class
+ * also checks passwords.
  */
 @Singleton
 @ThreadSafe

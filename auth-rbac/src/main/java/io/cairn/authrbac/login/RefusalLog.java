@@ -11,7 +11,7 @@ import io.cairn.spi.store.Caller;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Logs why tokens are refused, with at most one line for each reason in ten seconds. */
+/** Logs why tokens are refused. Each reason is logged at most once every ten seconds. */
 @ThreadSafe
 final class RefusalLog {
   private static final long PAUSE_NANOS = 10_000_000_000L;

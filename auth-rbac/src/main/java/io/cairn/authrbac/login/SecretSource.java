@@ -4,9 +4,10 @@ package io.cairn.authrbac.login;
 import java.util.random.RandomGenerator;
 
 /**
- * The source of randomness for tokens and password salts. If a component binds none, the platform's
- * secure generator is used. Simulations bind one in order to be repeatable.
+ * The source of randomness for tokens and password salts. If a component binds no source, the
+ * platform's
+ * secure generator is used. Simulations bind a source in order to be repeatable.
  *
- * @param random shared by all threads
+ * @param random the generator, which all threads share
  */
 public record SecretSource(RandomGenerator random) {}

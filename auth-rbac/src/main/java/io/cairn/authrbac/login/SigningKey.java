@@ -43,10 +43,10 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
           "HS384", "HS512", "EdDSA");
 
   /**
-   * Reads a key from PEM files, or for {@code HS...} from a file with the secret itself.
+   * Reads a key from PEM files. For the {@code HS...} methods, the file holds the secret itself.
    *
-   * @param publicFile may be empty if there is a private one
-   * @param privateFile empty on a member that only verifies
+   * @param publicFile the public key file; may be empty if there is a private key file
+   * @param privateFile the private key file; empty on a member that only verifies
    * @throws IllegalArgumentException if the keys do not match each other or the method; the message
    *     names the file
    * @throws IOException if a file cannot be read
@@ -97,7 +97,8 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
       throw new IllegalArgumentException(
           method + " needs a key of type " + wanted + ", not " + key.getAlgorithm());
     }
-    // RFC 7518, section 3.4: each method requires one curve. With another, every login would fail.
+    // RFC 7518, section 3.4: each method requires a specific curve. With any other curve, every
+    // login would fail.
     if (key instanceof ECPublicKey ec) {
       int bits = ec.getParams().getCurve().getField().getFieldSize();
       int needed = method.equals("ES512") ? 521 : Integer.parseInt(method.substring(2));

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's simple tokens: 16 random letters, a dot, and the index of the log entry that issued the
- * token. Every member that has applied the entry accepts the token until the token has been unused
- * on that member for too long.
+ * token. Every member that has applied the entry accepts the token. The token expires on a member
+ * when it has been idle there for too long.
  *
  * <p>The entry holds a fingerprint of the letters, so a copy of the log does not reveal tokens.
  *
@@ -64,8 +64,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     private final @Nullable List<String> roles;
     // Written by any thread that uses the token. It does not matter which concurrent write wins.
     private volatile long usedNanos;
-    // The cached letters of the token, which avoid computing a hash for each request. Any thread
-    // may set them, always to the same value.
+    // The letters of the token, cached to avoid computing a hash for each request. Any thread may
+    // set this field, always to the same value.
     private volatile byte @Nullable [] letters;
 
     private Token(ByteBuffer digest, UserRecord user, long nowNanos) {
@@ -102,7 +102,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private final long ttlNanos;
   private final long bytesMax;
 
-  /** The tokens by log index. Changed under the lock, read without it. */
+  /** The tokens by log index. Writers hold the lock; readers do not. */
   private final Map<Long, Token> issued = new ConcurrentHashMap<>();
 
   // Guarded by this.

@@ -16,7 +16,7 @@ final class TokenJson {
   /**
    * Checks the header and the payload of a token, and returns the payload.
    *
-   * @throws TokenRefusal if one of them is missing, not Base64, or nested too deeply
+   * @throws TokenRefusal if the header or the payload is missing, not Base64, or nested too deeply
    */
   static String payloadOf(String token) {
     int first = token.indexOf('.');

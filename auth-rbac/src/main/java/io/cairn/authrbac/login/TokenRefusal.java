@@ -59,7 +59,7 @@ final class TokenRefusal extends RuntimeException {
     this.detail = detail.substring(0, Math.min(DETAIL_MAX, detail.length()));
   }
 
-  /** The refusal with which a stage has failed, or null if it has failed for another reason. */
+  /** Returns the refusal that caused {@code failure}, or null if the failure has another cause. */
   static @Nullable TokenRefusal of(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof TokenRefusal refusal ? refusal : null;

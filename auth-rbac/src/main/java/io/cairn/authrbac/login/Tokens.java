@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 /** Issues and verifies one kind of token. */
 @ThreadSafe
 interface Tokens {
-  /** The identity that {@code token} proves. Fails with a {@link TokenRefusal} if it is invalid. */
+  /** The identity that {@code token} proves. Fails with a {@link TokenRefusal} if the token is
+   * invalid. */
   CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users);
 
   /** Creates a token for a user that has logged in. */
@@ -21,7 +22,7 @@ interface Tokens {
   /** Creates a token for an account of a login plugin. */
   Login issue(Account account, AccessDirectory users);
 
-  /** The log index of the command that issued {@code token}; 0 if none did. */
+  /** The log index of the command that issued {@code token}; 0 if no command issued the token. */
   default long issuedAt(String token) {
     return 0;
   }

@@ -61,7 +61,7 @@ final class Admission {
   }
 
   /**
-   * The memory that a command adds. The user and the role root are not counted, so that
+   * The memory that a command adds. The root user and the root role are not counted, so that
    * authentication can always be enabled.
    */
   private static long growth(RbacState state, AuthRequest command) {

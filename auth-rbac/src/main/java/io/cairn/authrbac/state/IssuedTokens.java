@@ -4,7 +4,8 @@ package io.cairn.authrbac.state;
 import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Notified, on the apply lane, of the tokens that commands issue. Never affects the state. */
+/** A listener that is called on the apply lane when commands issue tokens. It never affects the
+ * replicated state. */
 @ThreadSafe
 public interface IssuedTokens {
   /**

@@ -44,8 +44,8 @@ public final class RbacAccess implements AccessControl {
   /**
    * Creates empty access control.
    *
-   * @param tokens is notified of the tokens that commands issue
-   * @param bytesMax the memory beyond which no users, roles and permissions are admitted
+   * @param tokens the listener for the tokens that commands issue
+   * @param bytesMax the memory limit for admitting new users, roles and permissions
    */
   public RbacAccess(IssuedTokens tokens, long bytesMax) {
     this.tokens = tokens;
@@ -287,8 +287,8 @@ public final class RbacAccess implements AccessControl {
   }
 
   /**
-   * Raises the auth revision, which invalidates older credentials. Every change does that, except
-   * enabling authentication.
+   * Raises the auth revision, which invalidates older credentials. Every change except enabling
+   * authentication raises the revision.
    */
   private static RbacState withNextRevision(RbacState next, List<Mutation> batch) {
     long revision = next.revision() + 1;

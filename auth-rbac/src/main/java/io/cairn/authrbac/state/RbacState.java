@@ -22,7 +22,7 @@ import org.pcollections.TreePMap;
  *
  * @param bytes the memory that is charged for the users and roles
  * @param tokensSince the revision at which authentication was last disabled or the state was
- *     loaded; it is local to this member
+ *     loaded; this value is local to this member
  */
 record RbacState(
     boolean enabled,

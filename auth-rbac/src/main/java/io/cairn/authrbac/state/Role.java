@@ -94,7 +94,8 @@ final class Role {
   }
 
   /**
-   * Returns this role with {@code permission} added. It replaces the first existing permission for
+   * Returns this role with {@code permission} added. The new permission replaces the first existing
+   * permission for
    * the same range.
    */
   Role with(Permission permission) {
@@ -102,7 +103,8 @@ final class Role {
     return splice(at, isAt(at, permission.range()), RoleRecord.encodePermission(permission));
   }
 
-  /** The role without any permission for this range. A role from etcd may have several. */
+  /** Returns this role with all permissions for {@code range} removed. A role from etcd may have
+   * several such permissions. */
   Role without(KeyRange range) {
     Role rest = this;
     while (rest.has(range)) {
@@ -173,8 +175,8 @@ final class Role {
   }
 
   /**
-   * Removes the permission at {@code index} if {@code removes} is set, and inserts {@code inserted}
-   * there unless it is empty.
+   * Removes the permission at {@code index} if {@code removes} is set. Then inserts {@code
+   * inserted}, which may be empty, at that index.
    */
   private Role splice(int index, boolean removes, Bytes inserted) {
     int next = removes ? index + 1 : index;

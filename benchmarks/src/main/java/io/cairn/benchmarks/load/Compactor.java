@@ -96,8 +96,8 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
   }
 
   /**
-   * Reads the revision from the header, which is the first field of a response and contains only
-   * numbers.
+   * Reads the revision from the response header. The header is the first field of a response and
+   * contains only numbers.
    */
   static long revision(byte[] answer) {
     int at = GRPC_PREFIX + 1;

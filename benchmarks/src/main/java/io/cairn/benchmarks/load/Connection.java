@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection that carries the requests of a load. Belongs to one thread. */
 interface Connection extends AutoCloseable {
-  /** The headers of a call to {@code path}, with the token of a user if there is one. */
+  /** The headers of a call to {@code path}. They include {@code token} unless it is null. */
   byte[] headers(String path, @Nullable String token);
 
   /** Starts a call, which is sent with the next flush. Returns its stream ID: 1, 3, 5 and so on. */

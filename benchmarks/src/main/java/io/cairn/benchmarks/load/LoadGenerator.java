@@ -129,7 +129,8 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /**
-   * Warms up for {@code warmSeconds}, then starts an event and measures until it completes, for at
+   * Warms up for {@code warmSeconds}, then starts an event and measures until the event completes,
+   * for at
    * most {@code secondsMax}.
    *
    * @throws IOException when a connection breaks

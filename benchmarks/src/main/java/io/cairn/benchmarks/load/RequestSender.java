@@ -8,13 +8,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of a load over one connection and measures the time until each response, whose
- * content is ignored.
+ * Sends the requests of a load over one connection and measures the time until each response. The
+ * content of responses is ignored.
  */
 final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
   /** Receives the outcome of each request, and sends the next request if the load continues. */
   interface Listener {
-    /** Called when the response to a request of {@code sender} has arrived after {@code nanos}. */
+    /** Called when a response has arrived for {@code sender}. The latency of the request was {@code
+     * nanos}. */
     void answered(RequestSender sender, boolean succeeded, long nanos);
   }
 

@@ -7,8 +7,8 @@ import java.util.Base64;
 import java.util.SplittableRandom;
 
 /**
- * Writes the requests of a workload, each as a gRPC message or a JSON object, into a buffer that it
- * reuses.
+ * Writes the requests of a workload into a reused buffer. Each request is a gRPC message or a JSON
+ * object.
  */
 final class RequestWriter {
   static final int KEY_BYTES = 8;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
 
-/** A connection that counts the events of watchers of all keys. Each watcher has its own stream. */
+/** A connection that counts watch events. Each watcher watches all keys and has its own stream. */
 final class WatchConnection implements HttpConnection.Receiver, AutoCloseable {
   private static final String PATH = "/etcdserverpb.Watch/Watch";
 

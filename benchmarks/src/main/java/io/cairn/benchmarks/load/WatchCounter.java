@@ -37,7 +37,7 @@ final class WatchCounter {
     int end = from + length;
     while (at < end) {
       if (prefixRead < GRPC_PREFIX) {
-        // The first byte says whether the message is compressed, which it never is.
+        // Skip the first byte, which is the compression flag. Messages are never compressed.
         messageLeft = prefixRead == 0 ? 0 : messageLeft << 8 | (bytes[at] & 0xff);
         at++;
         prefixRead++;

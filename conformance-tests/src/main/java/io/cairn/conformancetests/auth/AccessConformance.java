@@ -277,7 +277,7 @@ public abstract class AccessConformance {
   @TestsRule(AccessRules.A9)
   @DisplayName("A9 a token becomes invalid after user deletion, password change or 'auth disable'")
   class TokensEnd {
-    /** Uses a token once, so that the authenticator may have cached it. */
+    /** Uses a token once, to give the authenticator a chance to cache it. */
     private String used(ExaminedAccess access, String token) {
       assertThat(access.identify(token).user()).isEqualTo(access.credentials.user());
       return token;

@@ -65,7 +65,8 @@ final class ExaminedAccess {
     return (AccessDirectory) pair.access().view();
   }
 
-  /** Creates user root as administrator and user ann with role r, and enables authentication. */
+  /** Creates the administrator {@code root} and the user {@code ann} with role {@code r}, and
+   * enables authentication. */
   ExaminedAccess begin() {
     String hash = done(pair.authenticator().hash(Caller.LOCAL, STORED_PASSWORD));
     apply(new AuthRequest.UserAdd("root", hash, false));

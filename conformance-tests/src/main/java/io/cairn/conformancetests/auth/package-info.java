@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tests whether access control keeps the contract {@code io.cairn.spi.auth}.
+ * Tests whether access control satisfies the contract {@code io.cairn.spi.auth}.
  *
  * <p>{@link io.cairn.conformancetests.auth.AccessConformance} has a class per rule. It applies
  * commands as a member does, and keeps the rows in memory.

@@ -79,7 +79,7 @@ final class Cluster {
     return members;
   }
 
-  /** The only member of a cluster of one. */
+  /** The member of a single-member cluster. */
   Member alone() {
     return members.getFirst();
   }
@@ -149,8 +149,8 @@ final class Cluster {
   }
 
   /**
-   * The environment of a shared log. An isolated member cannot reach the log either, and the log
-   * has faults while the network loses messages.
+   * The environment of a shared log. An isolated member cannot reach the log. The log also has
+   * faults while the network loses messages.
    */
   private record Outside(VirtualTime world, VirtualNetwork network) implements SharedSurroundings {
     @Override
