@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Consensus by PostgreSQL, with the log in a schema that all members share. */
+/** Consensus based on PostgreSQL, with the log in a schema that all members share. */
 public final class PostgresPlugin implements SharedLogPlugin {
   private static final String NAME = "postgres";
   private static final String URL = "postgres-url";
@@ -60,7 +60,8 @@ public final class PostgresPlugin implements SharedLogPlugin {
     if (settings.text("consensus").equals(NAME)) {
       var _ = database(settings);
     } else if (!settings.text(URL).isEmpty()) {
-      // Otherwise the URL would be ignored, and the member would not keep its log in the database.
+      // Reject this combination. Otherwise the URL would be ignored, and the member would not keep
+      // its log in the database.
       throw new IllegalArgumentException("--postgres-url needs --consensus postgres");
     }
   }

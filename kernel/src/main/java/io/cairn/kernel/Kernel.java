@@ -78,8 +78,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #open} recovers the state of the engine; {@link #start} starts consensus from that
  * state. Then the services accept requests. {@link #stop} stops the services and makes all applied
- * entries durable. {@link #close} releases the memory and the engine. It must be called after the
- * environment's lanes have stopped, because reads may be running on them.
+ * entries durable. {@link #close} releases the memory and the engine. Call {@code close} only after
+ * the environment's lanes have stopped, because reads may be running on those lanes.
  */
 @ThreadSafe
 public final class Kernel implements StoreService, MetricSource, AutoCloseable {
@@ -133,10 +133,10 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   /**
    * The parts of a kernel.
    *
-   * @param engine opened with the tables of {@link io.cairn.kernel.state.Tables#ALL}; belongs to
-   *     the kernel from now on
+   * @param engine the storage engine, opened with the tables of {@link
+   * io.cairn.kernel.state.Tables#ALL}; the kernel takes ownership of it
    * @param engines opens the next engine when a snapshot arrives from another member
-   * @param consensus not started yet
+   * @param consensus the consensus engine, not started yet
    * @param network connects to the other members; it must not have delivered a request yet
    * @param access access control, not loaded yet
    * @param authenticator identifies callers while authentication is enabled
@@ -313,8 +313,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   /**
    * Starts consensus, which recovers its log; entries may be applied before the call returns.
    *
-   * @return completes, on a lane, when the cluster has applied this member's attributes, which
-   *     shows that the member can serve clients
+   * @return a stage that completes on a lane when the cluster has applied this member's attributes.
+   * The member can then serve clients
    */
   public CompletionStage<Void> start() {
     startServices();
@@ -322,7 +322,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Starts like {@link #start}, for an engine that {@linkplain Consensus#needsMajority needs no
+   * Starts like {@link #start}, for a consensus engine that {@linkplain Consensus#needsMajority
+   * needs no
    * majority}. The member first adds itself to the cluster with these peer URLs.
    */
   public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
@@ -342,8 +343,9 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Transfers leadership before this member stops. Completes, possibly on a lane, when another
-   * member leads, or at once if this member does not lead; fails if no member takes over in time.
+   * Transfers leadership before this member stops. The returned stage completes when another member
+   * leads, or at once if this member is not the leader. The stage may complete on a lane. It fails
+   * if no member takes over in time.
    */
   public CompletionStage<Void> handOver() {
     return maintenance.handOver();
@@ -359,7 +361,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Makes the value cache, leases and users share the heap with {@code clients}. Call it before
+   * Makes the value cache, leases and users share the heap with {@code clients}. Call this method
+   * before
    * {@link #start}.
    */
   public void shareHeapWith(ClientMemory clients) {
@@ -370,7 +373,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Sets how this member takes part in automatic membership changes. Call it before {@link #start}.
+   * Sets how this member takes part in automatic membership changes. Call this method before {@link
+   * #start}.
    */
   public void enableJoins(JoinMode mode) {
     memberLifecycle.enableJoins(mode, cluster);
@@ -385,7 +389,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Makes this member write an archive whenever it leads. Call it at most once, before {@link
+   * Makes this member write an archive whenever it leads. Call this method at most once, before
+   * {@link
    * #start}, and stop the archiver before {@link #stop}.
    */
   public Archiver archiveTo(ArchiveOptions options) {
@@ -398,7 +403,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /**
    * Declares that the caller rebuilds the engine after this member has stopped with {@link
-   * io.cairn.spi.storage.StorageException.Damaged}. Call it before {@link #start}.
+   * io.cairn.spi.storage.StorageException.Damaged}. Call this method before {@link #start}.
    *
    * @param whenFound runs at most once, on any thread, when the engine has to be rebuilt
    */
@@ -409,7 +414,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     });
   }
 
-  /** Makes this member verify its whole engine once per period. Call it at most once. */
+  /** Makes this member verify its whole engine once per period. Call this method at most once. */
   public void scrubEvery(long periodNanos) {
     Scrub begun = new Scrub(context, replica.flush, periodNanos);
     scrub = begun;

@@ -68,7 +68,7 @@ final class Command implements Proposal {
     return returns.size() + drops.size();
   }
 
-  /** Whether the command was dropped for a reason that guarantees that it is never applied (C4). */
+  /** Whether the command was dropped with a guarantee that it will never be applied (C4). */
   synchronized boolean isDroppedForGood() {
     return drops.stream().anyMatch(reason -> reason != DropReason.TIMED_OUT);
   }

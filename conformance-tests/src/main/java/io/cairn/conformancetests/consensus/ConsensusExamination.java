@@ -12,13 +12,14 @@ public final class ConsensusExamination {
   private final ConsensusFixture fixture;
   private Consumer<String> progress = line -> {};
 
-  /** An examination of the fixture's engine, which the report calls {@code subject}. */
+  /** Creates an examination of the fixture's engine. {@code subject} is the engine's name in the
+   * report. */
   public ConsensusExamination(String subject, ConsensusFixture fixture) {
     this.subject = subject;
     this.fixture = fixture;
   }
 
-  /** Reports each failure when it happens; called on the thread of the test. */
+  /** Reports each failure to {@code listener} immediately, on the test's thread. */
   public ConsensusExamination telling(Consumer<String> listener) {
     progress = listener;
     return this;

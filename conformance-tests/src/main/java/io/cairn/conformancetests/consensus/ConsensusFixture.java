@@ -13,12 +13,13 @@ public interface ConsensusFixture {
 
   /**
    * The capability of an engine whose members share one external log. The kit then does not expect
-   * a log on a member's disk. Such a fixture overrides {@link #forCluster}.
+   * a log on a member's disk. A fixture with this capability overrides {@link #forCluster}.
    */
   String SHARED_LOG = "shared-log";
 
   /**
-   * Creates a member without starting it. It must use nothing outside {@code surroundings}. It
+   * Creates a member without starting it. The member must use only the resources in {@code
+   * surroundings}. It
    * should keep at most a few hundred log entries for other members, so that a member that was down
    * needs a snapshot. The tests of C13 to C15 depend on that.
    */

@@ -25,8 +25,8 @@ final class ConsensusRules {
   static final String C16 = "C16";
 
   /**
-   * The ID for runs under random faults. It is not a separate rule: their failures may concern any
-   * rule.
+   * The rule ID under which runs with random faults are reported. Such a run can violate any of the
+   * rules.
    */
   static final String ALL = "C1-C16";
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Records all proposals and applied entries, and the rules that they have broken. */
+/** Records all proposals, applied entries and rule violations. */
 final class Ledger {
   /** An entry, as applied by the first member that reached it. */
   private record Entry(long term, String text) {}

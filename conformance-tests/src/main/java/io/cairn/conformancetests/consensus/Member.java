@@ -85,7 +85,7 @@ final class Member {
     return present;
   }
 
-  /** The message with which the engine exited the process, or null. */
+  /** The message with which the engine terminated the process, or null. */
   @Nullable String exitReason() {
     return exitReason;
   }
@@ -192,7 +192,8 @@ final class Member {
   }
 
   /**
-   * Stops the member gracefully. The stop runs on another thread, because the lanes run on the
+   * Stops the member gracefully. The engine is stopped from another thread, because the lanes run
+   * on the
    * calling thread.
    */
   RecordingMachine stop() throws InterruptedException {
@@ -215,7 +216,7 @@ final class Member {
     running = null;
   }
 
-  /** Whether a command was dropped because the engine has stopped, or timed out. */
+  /** Whether a command was dropped with the reason {@code STOPPED} or {@code TIMED_OUT}. */
   static boolean saysStopped(Command command) {
     return command.drops().equals(List.of(DropReason.STOPPED))
         || command.drops().equals(List.of(DropReason.TIMED_OUT));

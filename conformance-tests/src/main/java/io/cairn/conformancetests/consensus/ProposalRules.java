@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** C1 to C7: proposals and reads, of one member and of three, in virtual time. */
+/** Tests C1 to C7 (proposals and reads) in virtual time, on clusters of one and three members. */
 abstract class ProposalRules {
   @RegisterExtension
   static final RuleExplainer EXPLAINER = new RuleExplainer(ConsensusRules.CATALOGUE);
@@ -273,7 +273,7 @@ abstract class ProposalRules {
       assertThat(converged).isTrue();
     }
 
-    /** Entries in the log of a member without a quorum may still be committed later. */
+    /** A member that has lost its quorum may have log entries that are committed later. */
     @Test
     void proposalDroppedWithoutQuorumIsNotAppliedLater() {
       Cluster cluster = clusterOf(3);
@@ -282,7 +282,7 @@ abstract class ProposalRules {
       List<Command> commands = propose(leader, 10);
       cluster.world().passMillis(2L * Cluster.REQUEST_MILLIS);
 
-      // A cluster of two needs both members, so the log of each matters.
+      // Restart only one member. The quorum then needs both running members, so both logs matter.
       cluster.members().stream()
           .filter(member -> !member.isRunning())
           .findFirst()

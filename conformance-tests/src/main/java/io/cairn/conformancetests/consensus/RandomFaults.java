@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Random proposals and reads on all members, while members are killed, lose power and are
- * disconnected, and messages are lost. State machines store nothing, so every start replays the
+ * Sends random proposals and reads to all members while injecting faults: kills, power failures,
+ * disconnections and message loss. The state machines store nothing, so every start replays the
  * log.
  */
 final class RandomFaults {

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine whose state is the list of applied entries. It reports rules that the engine
- * breaks to the ledger, and continues.
+ * A state machine whose state is the list of applied entries. If the engine breaks a rule, the
+ * state machine records the violation in the ledger and continues.
  */
 final class RecordingMachine implements StateMachine {
   private final long member;
@@ -84,8 +84,8 @@ final class RecordingMachine implements StateMachine {
   }
 
   /**
-   * Expects each snapshot transfer to start again without the parts of the previous attempt,
-   * because a stored snapshot cannot be resumed.
+   * Makes each snapshot transfer start from scratch, without the parts of the previous attempt. The
+   * transfer of a stored snapshot cannot be resumed.
    */
   void allowRestartedTransfers() {
     resumesTransfers = false;
@@ -97,8 +97,8 @@ final class RecordingMachine implements StateMachine {
   }
 
   /**
-   * Requires every later call to come from a lane (C9). Before this call, {@code start} may apply
-   * entries on its own thread.
+   * Requires all further state machine calls to come from a lane (C9). Until this method is called,
+   * {@code start} may apply entries on its own thread.
    */
   void started() {
     started = true;

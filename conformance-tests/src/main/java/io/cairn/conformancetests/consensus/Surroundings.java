@@ -12,13 +12,13 @@ import io.cairn.spi.network.PeerNetwork;
 /**
  * The environment of one process of a member.
  *
- * @param disk its files, which survive the process
- * @param scheduler its lanes and timers, which end with the process
- * @param time virtual; it advances while lanes are idle
- * @param rng its random numbers
- * @param events its log
- * @param exit ends the process
- * @param network the other members
+ * @param disk the member's files, which survive the process
+ * @param scheduler the lanes and timers, which stop when the process exits
+ * @param time the virtual clock, which advances while lanes are idle
+ * @param rng the random number generator
+ * @param events the event log
+ * @param exit terminates the process
+ * @param network the connections to the other members
  */
 public record Surroundings(
     Disk disk,

@@ -4,9 +4,9 @@
  *
  * <p>{@link io.cairn.conformancetests.consensus.ConsensusConformance} has a class per rule. Members
  * run in virtual time, with disks whose power can be cut and a network whose links can be cut. The
- * tests observe the engine only through its state machine, its proposals and its disk. An engine
- * that uses time, disk or network other than through {@code io.cairn.spi.environment} cannot be
- * tested.
+ * tests observe the engine only through its state machine, its proposals and its disk. To be
+ * testable, an engine must access time, disk and network only through {@code
+ * io.cairn.spi.environment}.
  *
  * <p>This package must never depend on an engine or its protocol. Start reading at {@link
  * io.cairn.conformancetests.consensus.ConsensusFixture}.

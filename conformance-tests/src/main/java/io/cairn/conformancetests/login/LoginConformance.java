@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The contract of {@link io.cairn.spi.auth.PasswordCheck}, rule by rule.
  *
  * <p>The tests of a login plugin extend this class and override only {@link #fixture}. The kit
- * makes many failed attempts, so the account must not be one that gets locked.
+ * makes many failed login attempts, so the account must be exempt from lockout.
  */
 public abstract class LoginConformance {
   @RegisterExtension static final RuleExplainer EXPLAINER = new RuleExplainer(LoginRules.CATALOGUE);

@@ -7,9 +7,10 @@ import io.cairn.spi.auth.PasswordCheck;
 @FunctionalInterface
 public interface LoginFixture {
   /**
-   * A check, and the credentials of one account that it accepts.
+   * A password check, and the credentials of one account that it accepts.
    *
-   * @param password has at least two characters, and fewer than 64 bytes
+   * @param password the account's password, which must have at least two characters and fewer than
+   * 64 bytes
    */
   record Subject(PasswordCheck check, String name, String password) {}
 

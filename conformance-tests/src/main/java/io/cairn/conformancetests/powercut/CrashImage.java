@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Writes into a directory one of the states that a power cut at a given moment could leave on the
- * disk.
+ * Writes a crash image into a directory. A crash image is one possible state of the disk after a
+ * power cut at a given moment.
  */
 final class CrashImage {
   private static final int SECTOR_BYTES = 512;
@@ -23,7 +23,7 @@ final class CrashImage {
   private enum Fate {
     LOST,
     KEPT,
-    /** A prefix of the changes is kept, and the last of those may be torn. */
+    /** A prefix of the changes is kept. The last change in that prefix may be torn. */
     KEPT_IN_ORDER,
     /** Each change is independently kept, lost or torn. */
     AT_RANDOM
@@ -138,7 +138,7 @@ final class CrashImage {
     return endsAtGap ? contents.bytesBeforeGap() : contents.bytes();
   }
 
-  /** The bytes of a file while changes are made to it. */
+  /** The content of a file, built by replaying its changes. */
   private static final class Contents {
     private byte[] bytes = new byte[1 << 16];
     private int size;
@@ -162,8 +162,8 @@ final class CrashImage {
     }
 
     /**
-     * Applies some sectors of a write, and possibly only its effect on the size. Other changes are
-     * ignored.
+     * Applies a torn write: only a random subset of its sectors is written. The file may grow even
+     * if no sector is written. Changes other than writes are ignored.
      */
     void takeTorn(Recording.Change change, SplittableRandom random) {
       if (!(change instanceof Recording.Write write)) {

@@ -41,7 +41,7 @@ public final class PowerCuts {
    * The results.
    *
    * @param images the number of images opened
-   * @param moments the number of distinct moments among them
+   * @param moments the number of distinct moments among the images
    * @param contents the number of distinct contents found
    * @param lossy the number of images that had lost commits, which is allowed
    * @param mappedFiles the files that were omitted from images or filled with garbage
@@ -87,7 +87,7 @@ public final class PowerCuts {
     }
   }
 
-  /** The backend uses its files in a way that the recording cannot follow. */
+  /** Thrown when the backend accesses its files in a way that cannot be recorded. */
   public static final class UnsupportedAccess extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -99,7 +99,7 @@ public final class PowerCuts {
   /**
    * The result for one image.
    *
-   * @param last the last commit that it holds; -1 if it did not open
+   * @param last the last commit in the image; -1 if the image could not be opened
    * @param wrong the fault, or null
    * @param refused whether the engine reported damage when it opened the image
    */
@@ -124,8 +124,8 @@ public final class PowerCuts {
   }
 
   /**
-   * Power cuts for a backend that is in {@code jars} instead of on the class path, and that unpacks
-   * its native libraries into {@code natives}.
+   * Creates power cuts for a backend that is loaded from {@code jars} instead of the class path.
+   * The backend unpacks its native libraries into {@code natives}.
    */
   public PowerCuts(
       StorageBackend backend, List<Path> jars, Path natives, Path scratch, long seed, int commits) {
@@ -250,7 +250,8 @@ public final class PowerCuts {
     }
   }
 
-  /** Commits the lost batches again, as the log would, and checks that they survive a reopen. */
+  /** Commits the next batch after recovery, as log replay would, and checks that the batch survives
+   * a reopen. */
   private @Nullable String goOn(
       Path folder, Workload.Content found, List<Workload.Content> expected) throws IOException {
     long next = found.last() + 1;

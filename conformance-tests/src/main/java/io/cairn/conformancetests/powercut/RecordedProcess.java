@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The recorded process. It writes the number of each commit and barrier to a file, so that they
- * appear in the recording.
+ * The recorded process. It writes the number of each commit and barrier to a file, so that commits
+ * and barriers appear in the recording.
  */
 final class RecordedProcess {
   /**
-   * The memory budget. It is small, so that an engine that flushes when its memory is full also
-   * flushes between barriers.
+   * The memory budget. It is small, so that an engine runs out of buffer space and also flushes
+   * between barriers.
    */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The changes that a recorded process made to the files of one directory, and the moment from which
  * each is durable.
  *
- * <p>Moments are line numbers in the strace output. A change is durable from the end of the first
- * sync that began after the change had ended.
+ * <p>Moments are line numbers in the strace output. A sync covers the changes that completed before
+ * the sync began. A change becomes durable when the first sync that covers it completes.
  */
 final class Recording {
   /** The prefix of the mark that precedes a commit. */
@@ -132,7 +132,8 @@ final class Recording {
     this.marks = marks;
   }
 
-  /** Reads the changes to {@code directory}, which was empty, from {@code record}. */
+  /** Reads the changes to {@code directory} from {@code record}. The directory must have been empty
+   * when the recording began. */
   static Recording read(Path record, Path directory, Path marks) throws IOException {
     Recording recording = new Recording(directory, marks);
     recording.lines = SystemCall.readAll(record, recording::take);
@@ -155,8 +156,7 @@ final class Recording {
   }
 
   /**
-   * The number of the last commit that is covered by a barrier which completed before {@code
-   * moment}.
+   * The number of the last commit that a barrier had made durable before {@code moment}.
    */
   int coveredCommits(long moment) {
     return lastBefore(barriers, moment);

@@ -56,7 +56,7 @@ final class Workload {
               : new Mutation.Put(SCATTERED, key, value(random)));
     }
     if (number % BATCHES_BETWEEN_REMOVALS == 0) {
-      // Deletes old batches, so that engines reuse space, which is where a lost write would cause
+      // Delete old batches, so that engines reuse space. Reused space is where a lost write causes
       // damage.
       Bytes to = ascending(Math.max(0, number - BATCHES_KEPT) * ASCENDING_PER_BATCH);
       batch.add(new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, to));
@@ -75,7 +75,8 @@ final class Workload {
     return Bytes.utf8("%016d".formatted(number));
   }
 
-  /** The content after each of the first batches. Position 0 is that of an empty engine. */
+  /** Returns the expected content after each of the first {@code batches} batches. Element 0 is the
+   * content of an empty engine. */
   List<Content> contents(int batches) {
     Map<Table, NavigableMap<Bytes, Bytes>> model = new LinkedHashMap<>();
     TABLES.forEach(table -> model.put(table, new TreeMap<>()));

@@ -5,7 +5,7 @@
  * <p>A process opens an engine, commits batches and runs durability barriers while {@code strace}
  * records its system calls. From the recording, the kit builds images of what the disk may hold
  * after a power failure. Each image is opened, and must hold the content after some prefix of the
- * commits that includes everything before the last barrier (S4).
+ * commits. That prefix must include every commit before the last barrier (S4).
  *
  * <p>An image may have lost:
  *
@@ -14,7 +14,7 @@
  *       512-byte sectors, independently of other writes;
  *   <li>a change of a file's size, likewise;
  *   <li>the last changes of a directory since it was synced. Only a suffix can be lost, because
- *       journaling file systems keep their order.
+ *       journaling file systems keep directory changes in order.
  * </ul>
  *
  * <p>Files that are mapped for writing are treated as memory shared between processes, so images

@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
-/** Puts many keys at a time, so that tests with much data take little time. */
+/** Puts many keys concurrently, to speed up tests that need a lot of data. */
 final class Bulk {
   /** The largest number of requests in flight, so that no server is overloaded. */
   static final int IN_FLIGHT_MAX = 64;
@@ -28,7 +28,8 @@ final class Bulk {
     };
   }
 
-  /** Puts values of {@code valueBytes} bytes, in no particular order, and waits for all. */
+  /** Puts values of {@code valueBytes} bytes, in no particular order, and waits for all responses.
+   */
   static void put(Client client, List<ByteString> keys, int valueBytes)
       throws ExecutionException, InterruptedException {
     Deque<ListenableFuture<PutResponse>> inFlight = new ArrayDeque<>();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one test. It uses one member and its own part of the key space, and removes
- * everything that the test created. Used by the thread of the test.
+ * everything that the test created. Only the test's thread uses the client.
  */
 public final class Client implements AutoCloseable {
   private static final int AHEAD_MAX = 64;
@@ -182,8 +182,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Opens a stream of watchers that is read only when the test takes responses. It has its own
-   * connection, so that it does not block other streams.
+   * Opens a watch stream that is read only when the test asks for a response. The stream has its
+   * own connection, so that it does not block other streams.
    */
   Watchers pausedWatchers() {
     Endpoint unshared = endpoint().unshared();
@@ -211,7 +211,8 @@ public final class Client implements AutoCloseable {
     endpoints.forEach(Endpoint::forgetToken);
   }
 
-  /** A client for the same keys and the same member that sends another token, or none. */
+  /** Returns a client that sends {@code token}, or no token if it is null. The keys and the member
+   * stay the same. */
   Client withToken(@Nullable String token) {
     return new Client(
         List.of(endpoint().withToken(() -> token)), authenticates, 0, prefix, patience, toClose);

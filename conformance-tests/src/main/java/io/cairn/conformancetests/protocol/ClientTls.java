@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param caFile the CAs that are trusted; null for those of the JDK
  * @param certFile the client's certificate chain, or null
- * @param keyFile its unencrypted private key in PKCS #8, PKCS #1 or SEC 1, or null
+ * @param keyFile the client's unencrypted private key in PKCS #8, PKCS #1 or SEC 1, or null
  * @param skipVerify whether every server certificate is accepted
  */
 public record ClientTls(

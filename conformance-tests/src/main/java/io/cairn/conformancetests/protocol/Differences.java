@@ -19,7 +19,7 @@ final class Differences {
   }
 
   /**
-   * One difference.
+   * One difference between older versions of etcd and a rule.
    *
    * @param rule the rule
    * @param below the first version that satisfies the rule, as in {@code 3.7}

@@ -59,10 +59,12 @@ final class Endpoint implements AutoCloseable {
   }
 
   /**
-   * Connects when it is first used. As in etcdctl, an address without a scheme uses TLS if there
+   * Creates an endpoint that connects on first use. As in etcdctl, an address without a scheme uses
+   * TLS if there
    * are TLS settings.
    *
-   * @param url as {@code https://127.0.0.1:2379}, or {@code 127.0.0.1:2379}
+   * @param url the member's address, such as {@code https://127.0.0.1:2379}, or {@code
+   * 127.0.0.1:2379}
    */
   static Endpoint at(String url, ClientTls tls) throws CannotRunException {
     boolean hasSettings = !tls.equals(ClientTls.DEFAULT);
@@ -88,7 +90,7 @@ final class Endpoint implements AutoCloseable {
 
   /**
    * Opens a separate connection to the same member, with the smallest window. An unread stream uses
-   * up the window of its connection, and then blocks all other streams on it.
+   * up the window of its connection, and then blocks all other streams on that connection.
    */
   Endpoint unshared() {
     return new Endpoint(

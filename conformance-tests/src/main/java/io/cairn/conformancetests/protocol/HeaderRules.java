@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Response headers. */
 @ProtocolRules
 final class HeaderRules {
-  /** Returns the header of one response of each kind that has a full header. */
+  /** Returns one response header for each response type that has a full header. */
   private static List<ResponseHeader> headers(Client client) {
     List<ResponseHeader> headers = new ArrayList<>();
     headers.add(client.put(client.key("a"), "1").getHeader());

@@ -37,7 +37,7 @@ final class LimitRules {
 
   /**
    * The minimum encoded size of a request ID. Request IDs begin with the low 16 bits of the member
-   * ID, so one member in 256 has shorter request IDs.
+   * ID, so they are shorter on one member out of 256.
    */
   static int idBytesMin(long memberId) {
     return Math.min(ID_BYTES_MAX - 1, CodedOutputStream.computeUInt64SizeNoTag(memberId << 48));

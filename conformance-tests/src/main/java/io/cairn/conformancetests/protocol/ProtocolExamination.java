@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * several members are tested across them. Not thread-safe.
  */
 public final class ProtocolExamination {
-  /** The classes of rules, in the order of the report; those that take long come last. */
+  /** The rule classes, in the order of the report. The slow classes come last. */
   private static final List<Class<?>> SUITES =
       List.of(
           PutRules.class,
@@ -80,8 +80,8 @@ public final class ProtocolExamination {
   }
 
   /**
-   * Declares that other clients use the store. Tests that would disturb them, or be disturbed by
-   * them, are skipped.
+   * Declares that other clients use the store. Tests that need exclusive use of the store are then
+   * skipped.
    */
   public ProtocolExamination sharingTheStore() {
     shared = true;
@@ -100,7 +100,7 @@ public final class ProtocolExamination {
     return this;
   }
 
-  /** Reports each group of rules when it starts; called on the thread of the test. */
+  /** Reports the start of each group of rules to {@code listener}, on the test's thread. */
   public ProtocolExamination tellingSteps(Consumer<String> listener) {
     steps = listener;
     return this;
@@ -123,7 +123,7 @@ public final class ProtocolExamination {
     return this;
   }
 
-  /** Reports each failure when it happens; called on the thread of the test. */
+  /** Reports each failure to {@code listener} immediately, on the test's thread. */
   public ProtocolExamination telling(Consumer<String> listener) {
     progress = listener;
     return this;

@@ -8,7 +8,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Marks a class whose tests are rules of the protocol, and get a {@link Client} each. */
+/** Marks a class whose tests are protocol rules. Each test gets its own {@link Client}. */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -37,7 +37,8 @@ final class RangeOrderRules {
           SortTarget.MOD, Comparator.comparingLong(KeyValue::getModRevision),
           SortTarget.VALUE, Comparator.comparing(KeyValue::getValue, UNSIGNED));
 
-  /** Six keys whose orders by key, version, creation, change and value all differ. */
+  /** Writes six keys. Sorting them by key, version, create revision, mod revision or value gives a
+   * different order each time. */
   private static List<KeyValue> scatter(Client client) {
     int[] created = {3, 0, 5, 1, 4, 2};
     int[] puts = {2, 6, 7, 5, 3, 4};

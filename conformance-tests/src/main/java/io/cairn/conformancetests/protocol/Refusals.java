@@ -7,7 +7,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.Callable;
 
-/** Asserts that requests are refused with etcd's codes and messages, which clients compare. */
+/** Asserts that requests are refused with etcd's status codes and messages, because clients depend
+ * on both. */
 final class Refusals {
   static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
   static final String DUPLICATE_KEY = "etcdserver: duplicate key given in txn request";
@@ -25,7 +26,7 @@ final class Refusals {
     assertThat(status.getCode() + " " + status.getDescription()).isEqualTo(code + " " + text);
   }
 
-  /** The status with which {@code call} is refused; fails if it succeeds. */
+  /** Returns the status with which {@code call} is refused. The test fails if the call succeeds. */
   static Status refusal(Callable<?> call) throws Exception {
     Object answer;
     try {

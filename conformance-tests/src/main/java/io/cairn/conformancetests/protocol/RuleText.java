@@ -16,6 +16,6 @@ import java.lang.annotation.Target;
   /** The rule in one sentence. */
   String value();
 
-  /** Whether it is a MUST, a SHOULD or a MAY. */
+  /** Whether the rule is a MUST, a SHOULD or a MAY. */
   Demand demand() default Demand.MUST;
 }

@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token of the run's login at one member. The token is renewed before it expires. It is also
+ * Holds the kit's authentication token for one member. The token is renewed before it expires. It
+ * is also
  * renewed after the kit has changed users or roles, because such a change invalidates signed
  * tokens. Threads: any.
  */

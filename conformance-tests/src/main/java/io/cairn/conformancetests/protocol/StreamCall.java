@@ -67,13 +67,14 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     observer.call().onCompleted();
   }
 
-  /** The next message; fails if there is none in time, or if the stream has ended. */
+  /** Returns the next message. The test fails on a timeout, or if the stream has ended. */
   public R next() {
     return within(patience)
         .orElseThrow(() -> new AssertionError("no message within " + patience.toMillis() + " ms"));
   }
 
-  /** The next message if there is one in time; fails if the stream has ended. */
+  /** Returns the next message, if one arrives within {@code max}. The test fails if the stream has
+   * ended. */
   public Optional<R> within(Duration max) {
     Step<R> step = step(max);
     return switch (step) {

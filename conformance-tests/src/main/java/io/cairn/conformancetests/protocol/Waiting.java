@@ -21,8 +21,7 @@ final class Waiting {
   static final long TTL_SECONDS = 600;
 
   /**
-   * Unless the server is busy, a call that does not have to wait gets its response within this
-   * time.
+   * The time within which a call responds if it is not blocked and the server is not busy.
    */
   private static final long QUIET_MILLIS = 200;
 
@@ -51,7 +50,8 @@ final class Waiting {
         .isInstanceOf(TimeoutException.class);
   }
 
-  /** The response of a call; a refusal is thrown as a blocking stub throws it. */
+  /** Returns the response of a call. If the call is refused, this method throws the same exception
+   * as a blocking stub. */
   static <R> R responseOf(Client client, Future<R> call) throws Exception {
     try {
       return call.get(client.patience().toMillis(), TimeUnit.MILLISECONDS);

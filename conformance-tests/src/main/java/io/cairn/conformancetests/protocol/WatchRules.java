@@ -218,15 +218,16 @@ final class WatchRules {
       watchers.send(request);
     }
     long promised = eventsAfterNotices(watchers, puts, 0);
-    // The test may not yet have seen an event that follows a notification. The next event is
-    // certain to follow a notification.
+    // The check above needs an event that follows a notification, which may not have occurred.
+    // Force that order now.
     promised = Math.max(promised, watchers.progress().getHeader().getRevision());
     var _ = client.put(client.key("last"), "1");
     var _ = eventsAfterNotices(watchers, 1, promised);
   }
 
   /**
-   * Reads this many events, and checks that none is at or below the revision of an earlier progress
+   * Reads {@code count} events, and checks that each has a higher revision than every earlier
+   * progress
    * notification.
    *
    * @param promised the highest revision of the notifications so far
@@ -278,8 +279,8 @@ final class WatchRules {
         assertThat(response.getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
       }
     }
-    // The test may not yet have seen a notification that follows an event. The next notification is
-    // certain to follow an event.
+    // The check above needs a notification that follows an event, which may not have occurred.
+    // Force that order now.
     assertThat(watchers.progress().getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
   }
 

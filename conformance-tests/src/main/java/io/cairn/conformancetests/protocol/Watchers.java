@@ -19,8 +19,7 @@ public final class Watchers implements AutoCloseable {
   private static final int AHEAD_MAX = 1024;
 
   /**
-   * The time after which a progress request is repeated, because a server that is not ready does
-   * not respond.
+   * The retry interval for progress requests. A server ignores such a request until it is ready.
    */
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 

@@ -19,7 +19,8 @@ public final class ChildJvm {
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.matches("--(enable-native|add-opens|sun-misc).*"))
         .forEach(command::add);
-    // The manifest of the kit's jar enables native access, but only for a start with -jar.
+    // The manifest of the kit's jar enables native access, but only if the JVM is started with
+    // -jar.
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));

@@ -34,7 +34,8 @@ public final class Examination {
   private Consumer<String> steps = line -> {};
 
   /**
-   * Creates an examination. The report names its subject with {@code subject}, as in {@code backend
+   * Creates an examination. {@code subject} describes the subject in the report, for example {@code
+   * backend
    * 'toy' in toy.jar}.
    */
   public Examination(Catalogue catalogue, String subject) {
@@ -72,7 +73,7 @@ public final class Examination {
   }
 
   /**
-   * Declares a known difference of the subject from a rule. A failure of that rule then does not
+   * Declares that the subject is known to deviate from a rule. A failure of that rule then does not
    * affect the verdict.
    *
    * @throws IllegalArgumentException if the catalogue does not have the rule
@@ -85,13 +86,13 @@ public final class Examination {
     return this;
   }
 
-  /** Reports each failure when it happens; called on the thread of the test. */
+  /** Reports each failure to {@code listener} immediately, on the test's thread. */
   public Examination telling(Consumer<String> listener) {
     progress = listener;
     return this;
   }
 
-  /** Reports each class of tests when it starts; called on the thread of the test. */
+  /** Reports the start of each test class to {@code listener}, on the test's thread. */
   public Examination tellingSteps(Consumer<String> listener) {
     steps = listener;
     return this;
@@ -105,7 +106,8 @@ public final class Examination {
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
             .selectors(suites.stream().map(suite -> selectClass(suite)).toList())
-            // The caller's JUnit settings could skip the kit's tests or run them in parallel.
+            // Ignore the caller's JUnit settings, which could skip the kit's tests or run them in
+            // parallel.
             .enableImplicitConfigurationParameters(false)
             .build();
     LauncherConfig config =

@@ -4,7 +4,7 @@ package io.cairn.conformancetests.report;
 /**
  * A test that failed.
  *
- * @param test its path, from the class down, with the seed if it is random
+ * @param test the test's path, starting at its class; includes the seed of a randomized test
  * @param message a short description of the failure
  * @param trace the whole stack trace
  */

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Loads a fixture, which is the plugin author's class that creates the subject of a kit. The
- * fixture can see the kit and the kit's libraries.
+ * Loads a fixture. A fixture is a class, written by the plugin's author, that creates the subject
+ * under test. The fixture has access to the kit and the kit's libraries.
  */
 public final class FixtureJars {
   private static final String JAR = "--jar";
@@ -55,8 +55,8 @@ public final class FixtureJars {
   }
 
   /**
-   * Examines the subject of the fixture that the options name, and adds the checksums of its jars
-   * to the report.
+   * Loads the fixture specified in the options, and examines its subject. The report includes the
+   * checksums of the fixture's jars.
    *
    * @param create creates a subject once before the tests
    * @throws CannotRunException if the fixture or its subject cannot be created

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A kit whose subject is created by a fixture, which the options {@code --jar} and {@code
- * --fixture} name.
+ * A kit whose subject is created by a fixture. The options {@code --jar} and {@code --fixture}
+ * specify the fixture.
  *
  * @param <T> the interface of the fixture
  */
@@ -31,7 +31,7 @@ public abstract class FixtureKit<T> implements KitCommand {
     this.create = create;
   }
 
-  /** Runs the kit's suites. The report names the fixture's subject with {@code title}. */
+  /** Runs the kit's suites. {@code title} is the subject's name in the report. */
   protected abstract Report examine(String title, T fixture, Consumer<String> progress);
 
   @Override

@@ -11,8 +11,8 @@ import org.junit.platform.engine.support.store.Namespace;
 import org.junit.platform.engine.support.store.NamespacedHierarchicalStore;
 
 /**
- * Passes the values given to the {@link Examination} to a suite: {@code @ExtendWith(Given.class)}
- * on the class, and a constructor parameter of the type.
+ * Injects the values given to the {@link Examination} into a suite. The suite must be annotated
+ * with {@code @ExtendWith(Given.class)}, and must have a constructor parameter of the value's type.
  */
 public final class Given implements ParameterResolver {
   private static final String NAME = "io.cairn.conformancetests.given";

@@ -21,7 +21,7 @@ public interface KitCommand {
   List<String> optionLines();
 
   /**
-   * Examines the subject that the options name. The level of the run is already set.
+   * Examines the subject specified in the options. The level of the run is already set.
    *
    * @param progress receives progress messages
    * @throws CannotRunException if the examination cannot start, with the reason in one line

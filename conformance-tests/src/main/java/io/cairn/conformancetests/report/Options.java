@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Options of a command: {@code --name value} or {@code --name=value}, each any number of times. */
+/** The options of a command, written as {@code --name value} or {@code --name=value}. Any option
+ * may be repeated. */
 public final class Options {
   private final Map<String, List<String>> values = new LinkedHashMap<>();
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A statement by a test that qualifies the result of the test's rules. The report shows it as a
- * note.
+ * A remark with which a test qualifies its result. The report shows the remark as a note on the
+ * test's rules.
  */
 public enum Remark {
   /**
@@ -17,10 +17,12 @@ public enum Remark {
    * that case.
    */
   DECLINED("declined"),
-  /** The test does not apply to a subject with these capabilities. It does not count as passed. */
+  /** The test does not apply to a subject with these capabilities. The test does not count as
+   * passed. */
   NOT_APPLICABLE("not applicable"),
   /**
-   * The test could not examine its subject. It does not count as passed, and the verdict mentions
+   * The test could not examine its subject. The test does not count as passed, and the verdict
+   * mentions
    * this remark.
    */
   NOT_TRIED("not tried"),
@@ -44,7 +46,8 @@ public enum Remark {
   }
 
   /**
-   * An exception that ends the running test with this remark; a build shows the test as skipped.
+   * Returns an exception that aborts the running test with this remark. A build shows the test as
+   * skipped.
    */
   public TestAbortedException abort(String text) {
     return new Abort(this, text);

@@ -14,13 +14,13 @@ import java.util.Map;
 /**
  * The results of an examination.
  *
- * @param kit the catalogue's kit
+ * @param kit the name of the kit
  * @param subject describes the subject
- * @param level its level
+ * @param level the thoroughness of the run
  * @param parameters the other parameters of the run, in order
- * @param began the time of its start
- * @param took its duration
- * @param results one per rule of the catalogue, in its order
+ * @param began the start time of the run
+ * @param took the duration of the run
+ * @param results one result per rule, in catalogue order
  * @param strays failures that belong to no rule, such as a suite that could not start
  */
 public record Report(

@@ -5,7 +5,7 @@ import io.cairn.spi.text.JsonString;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A report as JSON; written by hand, so that the kits need no library for it. */
+/** Formats a report as JSON without a library, so that the kits need no JSON dependency. */
 final class ReportJson {
   private final StringBuilder text = new StringBuilder();
 

@@ -94,7 +94,7 @@ final class RuleListener implements TestExecutionListener {
     }
   }
 
-  /** Reports each class of tests, so that a log shows how far the run is. */
+  /** Reports the start of each test class, so that a log shows the progress of the run. */
   @Override
   public synchronized void executionStarted(TestIdentifier test) {
     TestPlan present = plan;

@@ -25,7 +25,7 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * The class path that the {@code --jar} options of a kit name.
+ * The class path specified by a kit's {@code --jar} options.
  *
  * @param paths jars and directories of classes, in order
  */

@@ -4,7 +4,7 @@
  * report.
  *
  * <p>A kit has a {@link io.cairn.conformancetests.report.Catalogue} of the rules of its contract,
- * and suites whose tests name the rules they test with {@link
+ * and a set of suites. Each test declares the rules that it covers with {@link
  * io.cairn.conformancetests.report.TestsRule}. An {@link
  * io.cairn.conformancetests.report.Examination} runs the suites and folds their results into one
  * outcome per rule; rules without a test are in the report too. This package must never depend on a

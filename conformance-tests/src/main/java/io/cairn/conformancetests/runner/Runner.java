@@ -115,8 +115,8 @@ final class Runner {
   }
 
   /**
-   * Resolves the file of a report. An examination takes a long time, so an invalid path is rejected
-   * before it starts.
+   * Resolves the path of a report file. An invalid path is rejected up front, because the
+   * examination takes a long time.
    */
   private static Optional<Path> fileFor(Optional<String> name) throws CannotRunException {
     if (name.isEmpty()) {

@@ -27,7 +27,7 @@ public final class EnginePair {
       this.engine = engine;
     }
 
-    /** Runs the engine's next step; false if it has to wait for the other side. */
+    /** Runs the engine's next step. Returns false if the engine has to wait for the other side. */
     boolean step(Side other, ByteBuffer text) throws SSLException {
       return switch (engine.getHandshakeStatus()) {
         case NEED_TASK -> {
@@ -71,7 +71,7 @@ public final class EnginePair {
    * Sends {@code text} from the client to the listener; the handshake comes first.
    *
    * @return the received text
-   * @throws SSLException if one of the two refuses the other
+   * @throws SSLException if either side refuses the other
    */
   public String exchange(String text) throws SSLException {
     client.engine.beginHandshake();

@@ -12,13 +12,14 @@ public final class TlsExamination {
   private final TlsFixture fixture;
   private Consumer<String> progress = line -> {};
 
-  /** An examination of the fixture's provider, which the report calls {@code subject}. */
+  /** Creates an examination of the fixture's provider. {@code subject} is the provider's name in
+   * the report. */
   public TlsExamination(String subject, TlsFixture fixture) {
     this.subject = subject;
     this.fixture = fixture;
   }
 
-  /** Reports each failure when it happens; called on the thread of the test. */
+  /** Reports each failure to {@code listener} immediately, on the test's thread. */
   public TlsExamination telling(Consumer<String> listener) {
     progress = listener;
     return this;

@@ -12,8 +12,8 @@ public interface TlsFixture {
   TlsProvider provider();
 
   /**
-   * A similar provider with a certificate from another CA, which {@link #provider} does not trust.
-   * It trusts both CAs.
+   * Returns a provider like {@link #provider}, but with a certificate from a second CA. The
+   * returned provider trusts both CAs, whereas {@link #provider} does not trust the second CA.
    */
   TlsProvider stranger();
 

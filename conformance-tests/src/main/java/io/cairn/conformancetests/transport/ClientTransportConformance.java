@@ -37,8 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The contract of {@code io.cairn.spi.transport} for a transport of any protocol, through the
- * client of its fixture. Watches and credentials are not tested.
+ * Tests the contract of {@code io.cairn.spi.transport} for a transport of any protocol. The fixture
+ * supplies the client. Watches and credentials are not tested.
  */
 public abstract class ClientTransportConformance extends TransportSuite {
   private final List<ClientTransportFixture.Client> clients = new ArrayList<>();
@@ -209,7 +209,8 @@ public abstract class ClientTransportConformance extends TransportSuite {
     });
   }
 
-  /** A call that never returns must fail its test, and not block the run. */
+  /** Runs a call in the background, so that a hanging call fails its test instead of blocking the
+   * run. */
   private static <R> Future<R> inBackground(Callable<R> call) {
     FutureTask<R> task = new FutureTask<>(call);
     Thread.ofPlatform().daemon().start(task);

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** A transport for a protocol other than etcd's gRPC API, with a client that speaks it. */
+/** A transport for a protocol other than etcd's gRPC API, with a client that speaks that protocol.
+ */
 public interface ClientTransportFixture extends TransportFixture {
   /**
    * One connection. Keys and values consist of ASCII letters and digits. A call blocks until its
@@ -14,10 +15,10 @@ public interface ClientTransportFixture extends TransportFixture {
    * one call at a time, but may close the client from another thread.
    */
   interface Client extends Closeable {
-    /** Sets a key, by one put of the store. */
+    /** Sets a key. The call must result in exactly one put request to the store. */
     void put(String key, String value) throws IOException;
 
-    /** Reads a key, by one range request of the store. */
+    /** Reads a key. The call must result in exactly one range request to the store. */
     Optional<String> get(String key) throws IOException;
   }
 

@@ -59,7 +59,7 @@ final class StoreClient implements AutoCloseable {
     channel.shutdownNow();
   }
 
-  /** A stream of watchers, as its client sees it. */
+  /** The client side of a watch stream. */
   static final class Watching implements StreamObserver<WatchResponse> {
     private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     private final CountDownLatch ended = new CountDownLatch(1);

@@ -14,7 +14,8 @@ public final class TransportExamination {
   private Duration patience = TransportSuite.PATIENCE;
   private Consumer<String> progress = line -> {};
 
-  /** An examination of the fixture's transport, which the report calls {@code subject}. */
+  /** Creates an examination of the fixture's transport. {@code subject} is the transport's name in
+   * the report. */
   public TransportExamination(String subject, TransportFixture fixture) {
     this.subject = subject;
     this.fixture = fixture;
@@ -26,7 +27,7 @@ public final class TransportExamination {
     return this;
   }
 
-  /** Reports each failure when it happens; called on the thread of the test. */
+  /** Reports each failure to {@code listener} immediately, on the test's thread. */
   public TransportExamination telling(Consumer<String> listener) {
     progress = listener;
     return this;

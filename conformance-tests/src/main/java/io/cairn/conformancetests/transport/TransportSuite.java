@@ -65,7 +65,7 @@ abstract class TransportSuite {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
-  /** Binds the port of an address, which fails if it is in use, and releases it. */
+  /** Asserts that the port of {@code address} is free, by binding and releasing it. */
   static void assertFree(InetSocketAddress address) {
     assertThatCode(() -> new ServerSocket(address.getPort(), 1, address.getAddress()).close())
         .as("binding %s", address)

@@ -2,8 +2,9 @@
 /**
  * Tests whether a transport keeps the contract {@code io.cairn.spi.transport}.
  *
- * <p>{@link io.cairn.conformancetests.transport.TransportConformance} has a class per rule. It puts
- * a scripted store behind the transport and clients of etcd's gRPC API in front of it, so it cannot
+ * <p>{@link io.cairn.conformancetests.transport.TransportConformance} has a class per rule. In that
+ * suite, the transport serves a scripted store to clients of etcd's gRPC API. The suite therefore
+ * cannot
  * test transports of other protocols.
  *
  * <p>This package must never depend on a transport or on Cairn's store. Start reading at {@link

@@ -68,7 +68,7 @@ final class Attendance {
     return last == null ? 0 : last.held;
   }
 
-  /** Whether a member that is not absent still needs entries up to {@code index}. */
+  /** Whether any recently active member still needs entries up to {@code index}. */
   boolean isNeeded(long index) {
     return members.keySet().stream()
         .anyMatch(member -> held(member) < index && silentNanos(member) <= gapNanos);

@@ -20,7 +20,7 @@ final class BatchFormat {
   private static final byte COMMAND = 0;
 
   /**
-   * A membership change is stored with a kind byte that equals its position in this list plus one.
+   * The kinds of membership change. The stored kind byte is the position in this list plus one.
    */
   private static final List<Kind> KINDS =
       List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.PROMOTE, Kind.REMOVE, Kind.UPDATE);

@@ -34,7 +34,7 @@ final class Delivery {
   }
 
   /**
-   * Delivers nothing after {@link #held} until a snapshot that covers {@code start} is installed.
+   * Suspends delivery at {@link #held} until a snapshot that covers {@code start} is installed.
    */
   void awaitSnapshot(long start) {
     proposals.skipThrough(start);
@@ -46,7 +46,8 @@ final class Delivery {
 
   /**
    * Delivers the entries that follow {@link #held}. They come from {@code batches}, and from the
-   * batches that this process appended itself, which need not be read back from the journal.
+   * batches that this process appended itself. The process's own batches need not be read back from
+   * the journal.
    *
    * @throws IllegalArgumentException if a batch is damaged
    */

@@ -36,7 +36,7 @@ final class Election {
   private final long timeoutNanos;
 
   /**
-   * The highest term in which this process must not lead. In those terms, leases may already have
+   * This process may lead only in terms above this one. Up to this term, leases may already have
    * been expired by an earlier process, or by this process before it lost contact with the journal.
    */
   private long spentTerm = -1;
@@ -80,7 +80,7 @@ final class Election {
       return nextTerm(head, wanted.to);
     }
     // Campaign only after applying an entry of the current term. By then this member has also
-    // applied the change that made the leader of that term a voter.
+    // applied the membership change in which the current leader became a voter.
     Configuration members = applied.configuration();
     if (applied.term() < head.term() || !members.isVoter(self)) {
       return null;
@@ -118,8 +118,8 @@ final class Election {
   }
 
   /**
-   * Completes the transfer once its target has learned that it is the leader, or fails the transfer
-   * after its deadline.
+   * Completes the leadership transfer once the target member knows that it leads. Fails the
+   * transfer if the deadline has passed.
    */
   void followTransfer(Head head, long nowNanos) {
     Transfer wanted = transfer;

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The file {@code member/EPOCH}, which ties the member's state to one history of the journal.
  *
  * <p>The member records an epoch durably before it applies anything that it has read in that epoch.
- * The epoch and the applied index therefore identify its state after any crash (J5).
+ * The epoch and the applied index therefore identify the member's state after any crash (J5).
  *
  * @param epoch the newest epoch that the member has seen, 0 for none
  * @param seen an index that was found missing from the journal, or 0. It is recorded so that the
@@ -39,7 +39,8 @@ record EpochFile(long epoch, long seen) {
     if (!found.matches()) {
       throw new IOException("the file is damaged");
     }
-    // A former process may have been killed between its rename and its sync.
+    // Sync the directory, because an earlier process may have been killed between renaming the file
+    // and syncing.
     disk.syncDirectory(DIRECTORY);
     return new EpochFile(
         Long.parseUnsignedLong(found.group(1), 16), Long.parseLong(found.group(2)));

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * the heartbeat triggers an exchange. All requests that arrive during an exchange are combined into
  * the next exchange.
  *
- * <p>After a failure the next exchange carries no batch. That exchange fences the failed one, and
- * the receipt in its response shows whether the batch was appended. Only then is the batch sent
- * again (C3).
+ * <p>After a failure the next exchange carries no batch. That exchange fences the failed exchange,
+ * and returns a receipt that shows whether the failed exchange appended its batch. Only then may
+ * the batch be sent again (C3).
  */
 @OnLane("journal")
 final class ExchangeLoop {

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Keeps the journal small, and loads its snapshot when this member is behind the log's start.
+ * Keeps the journal small. Also loads the journal's snapshot when this member needs entries that
+ * the log no longer holds.
  *
  * <p>The leader repeats three steps. It closes the current segment when the segment is large
  * enough, stores a snapshot that covers the segment, and drops the segment. The head shows which

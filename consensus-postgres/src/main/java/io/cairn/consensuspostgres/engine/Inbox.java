@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class Inbox {
-  /** The fraction 1/RESERVE of each bound is reserved for clients that are not busy. */
+  /** One part in RESERVE of each limit is reserved for clients that are not busy. */
   private static final int RESERVE = 8;
 
   /** A read that waits for its index. */

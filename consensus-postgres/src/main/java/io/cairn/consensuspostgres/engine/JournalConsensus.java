@@ -59,7 +59,7 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   private final JournalMetrics metrics = new JournalMetrics();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // The highest hint that the journal lane has not taken yet; 0 if no task for hints is queued.
+  // The highest hint that is waiting for the journal lane; 0 if no task is queued to process hints.
   private final AtomicLong hint = new AtomicLong();
 
   // Written once by start; any thread reads it.

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Determines for a new member which cluster a journal belongs to. It retries until the database
+ * Tells a new member which cluster a journal belongs to. The query is retried until the database
  * responds.
  */
 @OnLane("journal-opening")

@@ -8,7 +8,7 @@ import io.cairn.spi.environment.OnLane;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Logs each cause of an outage of the journal once, and spaces out the retries. */
+/** Tracks outages of the journal. It logs each cause once, and delays the retries. */
 @OnLane("journal")
 final class Outage {
   private static final int PAUSE_TICKS_MAX = 5;

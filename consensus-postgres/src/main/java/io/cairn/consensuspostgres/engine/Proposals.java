@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <table>
  *   <caption>The states of a proposal</caption>
  *   <tr><th>from</th><th>to</th><th>because</th></tr>
- *   <tr><td>waiting</td><td>in doubt</td><td>an exchange carries it</td></tr>
+ *   <tr><td>waiting</td><td>in doubt</td><td>an exchange carries the proposal</td></tr>
  *   <tr><td>in doubt</td><td>appended</td><td>a response has the receipt of that exchange</td></tr>
- *   <tr><td>in doubt</td><td>waiting</td><td>a later exchange has fenced it (J4)</td></tr>
+ *   <tr><td>in doubt</td><td>waiting</td><td>a later exchange has fenced that exchange
+ * (J4)</td></tr>
  *   <tr><td>appended</td><td>resolved</td><td>its entry is passed to the apply lane</td></tr>
  *   <tr><td>any</td><td>resolved</td><td>it has timed out, or the engine stops</td></tr>
  * </table>
@@ -48,7 +49,7 @@ final class Proposals {
     this.inbox = inbox;
   }
 
-  /** Takes new proposals from the inbox, and adds its reads to {@code reads}. */
+  /** Takes the new proposals from the inbox, and moves the queued reads to {@code reads}. */
   void drain(Collection<Inbox.Read> reads) {
     inbox.drainTo(waiting, reads);
   }
@@ -90,7 +91,8 @@ final class Proposals {
     inDoubt = List.of();
   }
 
-  /** Removes and returns the batch of this process that begins at {@code first}, if any. */
+  /** Removes and returns this process's batch that begins at index {@code first}, if there is one.
+   */
   @Nullable Appended take(long first) {
     Appended next = appended.peekFirst();
     return next != null && next.first() == first ? appended.removeFirst() : null;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The linearizable reads that wait for a read index. Only an exchange that began after a read can
- * complete that read (C7).
+ * The linearizable reads that wait for a read index. A read can be completed only by an exchange
+ * that began after the read arrived (C7).
  */
 @OnLane("journal")
 final class Reads {

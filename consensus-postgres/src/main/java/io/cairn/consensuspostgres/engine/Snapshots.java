@@ -99,7 +99,7 @@ final class Snapshots {
       SnapshotSink into,
       CompletableFuture<AppliedPoint> done) {
     boolean isLast = number + 1 == snapshot.chunks();
-    // The database reads the next chunk while this one is processed.
+    // Prefetch the next chunk while this chunk is processed.
     CompletionStage<Bytes> next = isLast ? null : journal.readChunk(snapshot.id(), number + 1);
     BatchFormat.decode(chunk).forEach(part -> into.accept(part.payload()));
     if (next != null) {

@@ -6,8 +6,8 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * A scheduler that reports tasks that throw. The lane of such a task runs nothing afterwards (X3),
- * so stop must not wait for that lane. This matters in an embedded server, whose process keeps
+ * A scheduler that reports when a task throws. The task's lane runs nothing afterwards (X3), so
+ * shutdown must not wait for that lane. This matters in an embedded server, whose process keeps
  * running.
  */
 @ThreadSafe

@@ -15,8 +15,9 @@ import java.util.Properties;
 /**
  * Where a journal is, and how to log in.
  *
- * @param passwordFile is read at each connection, so that the password can be changed
- * @param password is used if neither the file nor the URL contains a password
+ * @param passwordFile the file that holds the password. It is read for each new connection, so that
+ * the password can be changed
+ * @param password the password to use if neither the file nor the URL contains a password
  * @param acceptsAsynchronousStandbys whether the operator accepts that a fail-over loses commits
  */
 public record Database(
@@ -25,7 +26,7 @@ public record Database(
     Optional<Path> passwordFile,
     Optional<String> password,
     boolean acceptsAsynchronousStandbys) {
-  /** Checks the name of the schema, which becomes a part of statements. */
+  /** Validates the schema name, because it is inserted into SQL statements. */
   public Database {
     if (!schema.matches("[a-z_][a-z0-9_]{0,62}") || schema.startsWith("pg_")) {
       throw new IllegalArgumentException(
@@ -58,8 +59,8 @@ public record Database(
   }
 
   /**
-   * Returns the algorithm of a PEM key, which the driver must be told. An unreadable file is left
-   * for the driver to report.
+   * Returns the algorithm of a PEM key, because the driver needs it as a setting. If the file is
+   * unreadable, the driver reports the error later.
    */
   private static String keyAlgorithm(String file) {
     try {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.postgresql.PGProperty;
 
 /**
- * The address of a database, in the syntax of libpq or JDBC. No message of this class contains a
+ * The address of a database, in the syntax of libpq or JDBC. The messages of this class omit every
  * value that could be a password.
  */
 public final class DatabaseUrl {

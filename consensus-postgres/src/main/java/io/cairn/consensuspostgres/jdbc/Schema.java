@@ -41,7 +41,8 @@ final class Schema {
     return true;
   }
 
-  /** Creates the journal unless it exists, and returns its cluster. */
+  /** Creates the journal if it does not exist, and returns the ID of the cluster that owns the
+   * journal. */
   static long create(
       Connection connection, Database database, long cluster, long index, long term, long epoch)
       throws SQLException {
@@ -79,7 +80,8 @@ final class Schema {
           "the schema contains tables of another application; name an empty or new schema with"
               + " --postgres-schema");
     }
-    // CREATE SCHEMA IF NOT EXISTS would need the privilege even if the schema exists.
+    // Look the schema up first. CREATE SCHEMA IF NOT EXISTS needs the CREATE privilege even if the
+    // schema exists.
     if (count(connection, "pg_namespace WHERE nspname = ?", database) == 0) {
       statement.execute("CREATE SCHEMA \"" + database.schema() + '"');
     }

@@ -160,7 +160,7 @@ final class Session {
     working = true;
     if (closed) {
       // Close the socket here, because the closing thread may have seen the session as idle and
-      // left it open.
+      // left the socket open.
       closeSocket();
     }
   }

@@ -7,15 +7,15 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Describes the errors of the driver for operators, based on the error codes in appendix A of the
- * PostgreSQL manual.
+ * Translates driver errors into messages for operators. The error codes are listed in appendix A of
+ * the PostgreSQL manual.
  */
 final class SqlErrors {
   static final String LOCK_NOT_AVAILABLE = "55P03";
 
   private SqlErrors() {}
 
-  /** One line: what happened and what to do. */
+  /** Returns one line that says what happened and what to do. */
   static String describe(SQLException error) {
     ServerErrorMessage server =
         error instanceof PSQLException reported ? reported.getServerErrorMessage() : null;

@@ -17,7 +17,7 @@ public final class JournalException extends RuntimeException {
     super(message, cause);
   }
 
-  /** The message of the failure of a stage, which may be wrapped. */
+  /** Returns the message of a stage's failure, unwrapping the exception if necessary. */
   public static String describe(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The request that a member sends in an exchange.
  *
- * @param sequence increases with each exchange of the process
+ * @param sequence a number that increases with each exchange of the process
  * @param epoch the newest epoch that the member has seen, 0 for none
  * @param seen the highest index that the member knows to be committed
  * @param held the index after which the member wants batches
- * @param bytesMax the response ends with the batch that reaches this size; 0 for no batches
+ * @param bytesMax the size limit of the response, which ends with the batch that reaches this size;
+ * 0 for no batches
  */
 public record Request(
     Sender sender,
@@ -24,7 +25,7 @@ public record Request(
   /**
    * One process of a member.
    *
-   * @param boot how often the member has been started
+   * @param boot how many times the member has been started
    * @param run a random number that distinguishes processes on copies of one data directory
    */
   public record Sender(long cluster, long member, long boot, long run) {}
@@ -32,7 +33,7 @@ public record Request(
   /**
    * A batch of {@code count} entries to append.
    *
-   * @param ifEmpty whether it is appended only to an empty log
+   * @param ifEmpty whether the batch is appended only to an empty log
    * @param ifTerm if this is not 0, the batch is appended only in this term, and begins the next
    *     term
    * @param leader the leader of the term that the batch begins

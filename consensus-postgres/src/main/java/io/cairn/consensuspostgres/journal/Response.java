@@ -10,7 +10,8 @@ import java.util.List;
  * @param head the head after the append
  * @param receipt the last append of this process, in this exchange or an earlier one
  * @param members the members that have made an exchange recently
- * @param batches ascending batches that end after the requested index and before the append. A
+ * @param batches the batches that end after the requested index and before the append, in log
+ * order. A
  *     concurrent trim may leave a gap
  */
 public record Response(
@@ -18,7 +19,7 @@ public record Response(
   /** Whether the request took effect. */
   public enum Verdict {
     /**
-     * The request took effect. Its batch was not appended if the batch's condition did not hold.
+     * The request took effect. Its batch was appended only if the batch's condition held.
      */
     ACCEPTED,
     /** The journal has recorded a later exchange or another process of the member (J4). */

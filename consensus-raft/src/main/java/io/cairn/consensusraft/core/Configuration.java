@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The membership: voters and learners, ascending by id. */
 public final class Configuration {
 
-  /** No members. The configuration of a member whose cluster has not been founded yet. */
+  /** The empty configuration, which a member has until its cluster is founded. */
   public static final Configuration EMPTY = new Configuration(List.of());
 
   private final List<Member> members;
@@ -122,7 +122,8 @@ public final class Configuration {
     return member == null || member.incarnation == 0 || member.incarnation == incarnation;
   }
 
-  /** The number of members that are a voter in only one of this configuration and {@code other}. */
+  /** The number of members that are voters in either this configuration or {@code other}, but not
+   * in both. */
   int votersChanged(Configuration other) {
     int changed = 0;
     for (long voter : voters) {

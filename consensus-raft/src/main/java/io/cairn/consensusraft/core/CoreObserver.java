@@ -3,8 +3,9 @@ package io.cairn.consensusraft.core;
 
 /**
  * Observes the inputs and effects of a core, so that simulations can check both against their
- * contracts. An observer must not change anything, and keeps no reference to the core's state. Each
- * method is called on the lane that it names; if a whole process runs in one thread, the calls come
+ * contracts. An observer must not change anything, and keeps no reference to the core's state. The
+ * comment of each method says which lane calls it. If a whole process runs in one thread, the calls
+ * come
  * in the order of the events.
  */
 public interface CoreObserver {

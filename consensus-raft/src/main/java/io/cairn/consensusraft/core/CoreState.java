@@ -42,7 +42,7 @@ final class CoreState {
   /** See {@link Input.UnloggedLimit}. */
   int unloggedBytesMax;
 
-  /** Whether the content of stored entries is being read back, to be applied. */
+  /** Whether entry payloads are being read back from disk in order to be applied. */
   boolean readsBack;
 
   /**
@@ -136,8 +136,8 @@ final class CoreState {
   /**
    * Becomes a follower without a leader in a newer term, in which another member campaigns. The
    * election timer keeps running: only a granted vote restarts it (Raft paper, 5.2). Otherwise
-   * candidates with older logs could keep the one member that can win from campaigning, term after
-   * term.
+   * candidates with outdated logs could restart the timer in every term, and the only member that
+   * can win would never campaign.
    */
   void awaitLeaderOf(long newTerm) {
     boolean led = role instanceof Role.Leader;

@@ -10,7 +10,7 @@ import java.util.Deque;
  *
  * <p>Persists are numbered by tokens and complete in order. When the log is truncated while
  * persists are in flight, the entries that those persists write after the truncation point are
- * invalid. The completion of those persists must not count for the replacement entries, which
+ * invalid. When those persists complete, the replacement entries are not yet durable, because they
  * belong to a later token.
  */
 final class Durability {

@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a step of the core asks for. It must be done in the order of the record's
+ * The work that a step of the core asks for. The work must be done in the order of the record's
  * components. The receiver owns the lists.
  *
  * @param persist entries and hard state to make durable, or null for none
  * @param send messages to other members
- * @param apply committed entries, durable here, for the state machine
+ * @param apply committed entries for the state machine to apply
  * @param reads read requests that may be answered
  * @param dropped proposals and reads that were abandoned, with the reason
  * @param role the role of this member after the step
@@ -30,12 +30,12 @@ public record Effects(
   /**
    * Data to write, in this order, and then to sync.
    *
-   * @param token returned as {@link Input.Persisted}
+   * @param token identifies this persist, and is returned to the core in {@link Input.Persisted}
    * @param hardState the state as of this step
    * @param snapshot the snapshot that replaces the whole log, or null
-   * @param truncateFrom entries from this index on that were persisted earlier are discarded; 0 for
+   * @param truncateFrom the index from which previously persisted entries are discarded; 0 for
    *     none
-   * @param entries to write after the remaining ones
+   * @param entries the entries to append after any truncation
    */
   public record Persist(
       long token,
@@ -57,14 +57,15 @@ public record Effects(
   /**
    * A proposal, change or read was abandoned.
    *
-   * @param index where its entry was, or 0 if nothing was appended
+   * @param index the index that its entry had, or 0 if nothing was appended
    * @param term the term of that entry, or 0
    */
   public record Dropped(Object origin, DropReason reason, long index, long term) {}
 
   /** Why a proposal, change or read was abandoned. */
   public enum DropReason {
-    /** This member does not lead, or not in the expected term. Nothing was appended. */
+    /** This member is not the leader, or its term is not the expected term. Nothing was appended.
+     */
     NOT_LEADER,
     /** Leadership is being transferred, or a transfer is about to begin. Nothing was appended. */
     TRANSFERRING,

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the effects of one step. */
 final class EffectsBuilder {
-  // The token for a message that must wait for this step's persist, whose real token is known only
-  // at the end of the step.
+  // A placeholder token for messages that must wait for this step's persist. The real token is
+  // known only at the end of the step.
   private static final long AFTER_THIS_STEP = -1;
 
   private final List<Effects.Outgoing> send = new ArrayList<>(4);
@@ -26,7 +26,7 @@ final class EffectsBuilder {
   }
 
   /**
-   * Sends a message once the entries, term and vote of this step and all earlier ones are durable.
+   * Sends a message once the entries, term and vote of this step and all earlier steps are durable.
    */
   void sendDurably(Message message) {
     send.add(new Effects.Outgoing(message, AFTER_THIS_STEP));
@@ -97,8 +97,8 @@ final class EffectsBuilder {
       } else if (outgoing.message().header().term() >= state.term) {
         result.add(new Effects.Outgoing(outgoing.message(), token));
       }
-      // The term has changed within this step, so drop the message. Its receiver has no use for the
-      // message, and the entries that it acknowledges may have been replaced before they were
+      // The term has changed within this step, so drop the message. The receiver has no use for it.
+      // Also, the entries that the message acknowledges may have been replaced before they were
       // persisted.
     }
     return result;

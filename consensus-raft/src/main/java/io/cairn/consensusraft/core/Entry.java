@@ -31,13 +31,13 @@ public record Entry(
   public static final byte CURRENT_FORMAT = 1;
 
   /**
-   * The bytes that are added to an entry's payload size when the entry counts toward a size limit.
+   * The per-entry overhead in bytes, which size limits count in addition to the payload.
    */
   public static final int OVERHEAD_BYTES = 48;
 
   /**
-   * The placeholder for the payload of an entry whose content is only in stable storage. It is
-   * compared by identity, because a real payload may contain any bytes.
+   * The placeholder for the payload of an entry whose content is only in stable storage. The
+   * placeholder is compared by identity, because a real payload may contain any bytes.
    */
   private static final Bytes STORED = Bytes.utf8("in the log");
 

@@ -19,7 +19,8 @@ final class Following {
     follow(leader);
     long prev = request.prevIndex();
     if (prev < state.commit) {
-      // A delayed append. Committed entries are the same on every leader and need no comparison.
+      // This append was delayed. Committed entries are the same on every leader and need no
+      // comparison.
       accept(leader, state.commit);
       return;
     }
@@ -46,7 +47,8 @@ final class Following {
     long leader = heartbeat.header().from();
     follow(leader);
     // The commit index in a heartbeat never exceeds the index that this member has acknowledged. If
-    // the log ends before it, this member has lost acknowledged entries and must stop.
+    // the log ends before that commit index, this member has lost acknowledged entries and must
+    // stop.
     if (heartbeat.commit() > state.log.last()) {
       throw new InvariantViolation(
           "this member has lost entries that it acknowledged to the leader: its data directory is"

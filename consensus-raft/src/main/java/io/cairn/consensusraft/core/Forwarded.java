@@ -2,9 +2,10 @@
 package io.cairn.consensusraft.core;
 
 /**
- * Identifies a forwarded proposal: member, restart count, and sequence number. Unlike other origins
- * it is sent with the entry, so that the proposer recognizes the entry whichever leader replicates
- * it. It is not stored.
+ * Identifies a forwarded proposal by member, restart count and sequence number. Unlike other
+ * origins, this origin is sent with the entry, so that the proposer recognizes the entry whichever
+ * leader replicates
+ * it. The origin is not stored in the log.
  *
  * @param member the proposer
  * @param boot the restart count of its process

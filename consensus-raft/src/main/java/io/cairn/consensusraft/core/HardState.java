@@ -4,8 +4,8 @@ package io.cairn.consensusraft.core;
 /**
  * The state that Raft requires a member to persist.
  *
- * @param term the newest term it has seen
- * @param vote the candidate it voted for in that term, or 0
+ * @param term the newest term that the member has seen
+ * @param vote the candidate that the member voted for in that term, or 0
  * @param commit a lower bound of the commit index; unlike term and vote, it may be out of date
  */
 public record HardState(long term, long vote, long commit) {

@@ -16,14 +16,15 @@ public sealed interface Input {
   /**
    * Commands to append, if this member leads.
    *
-   * @param expectedTerm the only term in which they may be appended, or 0 for any
+   * @param expectedTerm the only term in which the commands may be appended, or 0 for any
    * @param payloads the commands
-   * @param origins returned with each entry when it is applied or dropped; one per payload
+   * @param origins one object per payload, which the core returns when the entry is applied or
+   * dropped
    */
   record Propose(long expectedTerm, List<Bytes> payloads, List<?> origins) implements Input {}
 
   /**
-   * A membership change to append, if this member leads and no other change is unapplied.
+   * A membership change to append, if this member leads and all earlier changes have been applied.
    *
    * @param leaves whether the change removes this member's own vote
    */
@@ -31,8 +32,9 @@ public sealed interface Input {
       implements Input {}
 
   /**
-   * Binds a member to an incarnation of its data directory, if this member leads. It changes no
-   * quorum, so it does not wait for a pending membership change. If the entry is lost, the code
+   * Binds a member to an incarnation of its data directory, if this member leads. A binding does
+   * not affect the quorum, so it does not wait for a pending membership change. If the entry is
+   * lost, the code
    * that drives the core proposes it again.
    */
   record Bind(Bytes payload) implements Input {}
@@ -49,7 +51,7 @@ public sealed interface Input {
   /** Requests a transfer of leadership to a voter. */
   record Transfer(long to) implements Input {}
 
-  /** The persist with this token and all before it are durable. */
+  /** The persist with this token and all earlier persists are durable. */
   record Persisted(long token) implements Input {}
 
   /**
@@ -62,9 +64,9 @@ public sealed interface Input {
   record Applied(long index) implements Input {}
 
   /**
-   * The configuration entry at this index, and all before it, have been applied.
+   * The configuration entry at this index and all earlier entries have been applied.
    *
-   * @param configuration the configuration in force from this index on: the old one if the change
+   * @param configuration the configuration in force from this index on; unchanged if the change
    *     was refused
    */
   record ConfigurationApplied(long index, Configuration configuration) implements Input {}
@@ -72,13 +74,13 @@ public sealed interface Input {
   /** The receiver has installed a snapshot at this index; 0 if the transfer failed. */
   record SnapshotDone(long to, long index) implements Input {}
 
-  /** The connection to this member, or messages to it, were lost. */
+  /** The connection to {@code peer} was lost, or messages to that peer were lost. */
   record Unreachable(long peer) implements Input {}
 
   /**
    * Entries that were read from the log, to be sent to a follower or applied on this member.
    *
-   * @param prevIndex the index before the first of them
+   * @param prevIndex the index before the first entry
    * @param prevTerm the term of the entry at {@code prevIndex}
    */
   record Paged(long to, long prevIndex, long prevTerm, List<Entry> entries) implements Input {}

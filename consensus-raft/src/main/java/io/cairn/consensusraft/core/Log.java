@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The tail of the log in memory: the entries after {@code base} up to {@code last}.
  *
  * <p>Older entries, back to {@code cut}, are only in stable storage; a follower that needs even
- * older ones gets a snapshot. Entries that are not applied yet are always here: {@code base <=
+ * older ones gets a snapshot. Entries that are not applied yet are always part of this tail: {@code
+ * base <=
  * applied}. If there are many such entries, some are {@linkplain #store stored}: only their term
  * and kind are in memory, until their content is read back.
  */
@@ -105,7 +106,7 @@ final class Log {
     return cut;
   }
 
-  /** The term at {@code index}, or -1 if it is not in memory. */
+  /** The term at {@code index}, or -1 if that entry is not in memory. */
   long term(long index) {
     if (index == base) {
       return baseTerm;
@@ -155,9 +156,9 @@ final class Log {
   }
 
   /**
-   * Releases the content of entries after {@code handedOut} that have become durable since the last
-   * call, until the entries in memory total at most {@code bytesMax}. These entries are chosen
-   * because they will be needed last.
+   * Evicts payloads until the entries in memory total at most {@code bytesMax}. The candidates are
+   * the entries after {@code handedOut} that have become durable since the last call, because they
+   * will be needed last.
    */
   void store(long handedOut, long durable, long bytesMax) {
     if (bytes > bytesMax) {
@@ -253,8 +254,8 @@ final class Log {
   }
 
   /**
-   * Removes the oldest entries up to {@code to} from memory while more than {@code bytesMax} are
-   * held.
+   * Evicts the oldest entries from memory until at most {@code bytesMax} bytes remain. Entries
+   * after {@code to} are always kept.
    */
   void trim(long to, long bytesMax) {
     while (base < to && bytes > bytesMax) {
@@ -345,8 +346,8 @@ final class Log {
   }
 
   /**
-   * Advances the acknowledged index towards {@code index}, as long as the entries after {@code
-   * base} up to the new index total at most {@code bytesMax}. The acknowledged index decreases only
+   * Advances the acknowledged index towards {@code index}. The acknowledged entries after {@code
+   * base} are limited to {@code bytesMax} bytes. The acknowledged index decreases only
    * when the log is truncated.
    *
    * @return the acknowledged index, but at most {@code index}

@@ -33,7 +33,7 @@ public sealed interface Message {
   /** The response to {@link VoteRequest}. */
   record VoteResponse(Header header, boolean pre, boolean granted) implements Message {}
 
-  /** Entries that follow the one at {@code prevIndex}; possibly none, as a probe. */
+  /** Carries the entries that follow {@code prevIndex}. A probe may carry no entries. */
   record AppendRequest(
       Header header, long prevIndex, long prevTerm, List<Entry> entries, long commit)
       implements Message {}

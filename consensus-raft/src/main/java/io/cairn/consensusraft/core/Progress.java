@@ -8,11 +8,11 @@ package io.cairn.consensusraft.core;
  * <caption>States</caption>
  * <tr><th>state</th><th>sends</th><th>next state</th></tr>
  * <tr><td>PROBE</td><td>one append at a time, to find where the logs agree</td><td>REPLICATE when
- * one
- *     is accepted; SNAPSHOT when the log is compacted beyond that index</td></tr>
- * <tr><td>REPLICATE</td><td>a pipeline, bounded by messages and bytes</td><td>PROBE when one is
- * rejected or lost; SNAPSHOT when the log is compacted beyond the next entry to send</td></tr>
- * <tr><td>SNAPSHOT</td><td>nothing</td><td>REPLICATE when it acknowledges an index that the log
+ * an append is accepted; SNAPSHOT when the log is compacted beyond that index</td></tr>
+ * <tr><td>REPLICATE</td><td>a pipeline, bounded by messages and bytes</td><td>PROBE when an append
+ * is rejected or lost; SNAPSHOT when the log is compacted beyond the next entry to send</td></tr>
+ * <tr><td>SNAPSHOT</td><td>nothing</td><td>REPLICATE when the follower acknowledges an index that
+ * the log
  * still
  *     holds; PROBE when the transfer has ended</td></tr>
  * </table>
@@ -43,7 +43,8 @@ final class Progress {
   /** Whether the follower's entries are being read back from stable storage. */
   boolean paging;
 
-  /** Whether an append is due even without new entries, because earlier ones may be lost. */
+  /** Whether an append is due even without new entries, because earlier appends may have been lost.
+   */
   boolean due;
 
   /**
@@ -149,7 +150,7 @@ final class Progress {
   }
 
   /**
-   * Called when the follower's log does not match at {@code rejected}. It may match at {@code
+   * Called when the follower's log does not match at {@code rejected}. The logs may match at {@code
    * guess}.
    */
   void rejected(long rejected, long guess) {

@@ -35,7 +35,7 @@ public final class RaftCore {
   }
 
   /**
-   * Starts a member. It sends nothing before its first step, which may be without inputs.
+   * Starts a member. The member sends nothing until its first step. That step needs no inputs.
    *
    * @param rng the source of election timeouts
    */
@@ -198,7 +198,7 @@ public final class RaftCore {
    * member whose term grew during a partition could never rejoin: the member ignores that leader,
    * and with pre-vote it does not campaign. A stale candidate must be told too. The candidate may
    * be the only member with the newest log, and each campaign raises its term by only one. If the
-   * other terms grew as fast, the cluster would never elect a leader.
+   * terms of the other members grew equally fast, the cluster would never elect a leader.
    */
   private void rejectOldTerm(Message message) {
     long from = message.header().from();
@@ -263,7 +263,8 @@ public final class RaftCore {
     following.onApplied();
   }
 
-  /** Bounds the applied, durable entries that stay in memory for followers that lack them. */
+  /** Evicts applied, durable entries from memory. A limited amount is kept for lagging followers.
+   */
   private void forgetApplied() {
     boolean isSole = state.configuration.isSoleMember(state.self);
     int window = isSole ? 0 : state.settings.windowBytesMax();
@@ -314,8 +315,8 @@ public final class RaftCore {
   /**
    * Whether the next entry is committed and need not wait for this member's disk. A command that is
    * not durable here is durable on a quorum, so this member can recover it from the others after a
-   * crash. Entries that change the membership always wait, and so do entries after a snapshot that
-   * the log has not recorded yet.
+   * crash. Membership changes always wait for the disk. Entries that follow a snapshot wait until
+   * the log has recorded that snapshot.
    */
   private boolean isNextReady() {
     long next = state.handedOut + 1;
@@ -343,7 +344,8 @@ public final class RaftCore {
   }
 
   /**
-   * A membership change takes effect only once the log durably records that it is committed.
+   * A membership change takes effect only once the log durably records that the change is
+   * committed.
    * Otherwise the last member of a cluster of two could be started again with the old
    * configuration, and would need the vote of the member that has left.
    */
@@ -453,7 +455,7 @@ public final class RaftCore {
   }
 
   /**
-   * The origin object that this process proposed along with the unapplied entry at {@code index}.
+   * The origin that this process supplied when it proposed the unapplied entry at {@code index}.
    */
   public @Nullable Object originAt(long index) {
     return index > state.handedOut && index <= state.log.last()
@@ -484,7 +486,7 @@ public final class RaftCore {
     return isNextReady();
   }
 
-  /** Whether a read-index round is in flight; later reads join the next one. */
+  /** Whether a read-index round is in flight; later reads join the next round. */
   public boolean awaitsReadIndex() {
     return state.reads.isOpen();
   }

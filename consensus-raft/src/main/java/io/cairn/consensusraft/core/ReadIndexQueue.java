@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Linearizable reads that wait for a read index, and the round that provides it.
+ * Linearizable reads that wait for a read index, and the round that provides the index.
  *
- * <p>A round is one confirmation of the leader's commit index. It serves the reads that were
- * waiting when it began; later reads wait for the next. On a leader a round is confirmed by a
+ * <p>A round is one confirmation of the leader's commit index. A round serves the reads that were
+ * waiting when it began; later reads wait for the next round. On a leader a round is confirmed by a
  * quorum of heartbeat responses (dissertation 6.4), on a follower by the leader's response.
  */
 final class ReadIndexQueue {
@@ -28,7 +28,7 @@ final class ReadIndexQueue {
    * Creates an empty queue.
    *
    * @param firstRound the number of the first round. It differs between runs of the process, so
-   *     that a late response to an earlier run is not mistaken for a response to this one
+   *     that a late response to an earlier run is not mistaken for a response to the current run
    */
   ReadIndexQueue(long firstRound) {
     this.round = firstRound;
@@ -100,7 +100,8 @@ final class ReadIndexQueue {
     waitingRemotes = remotes;
   }
 
-  /** Called when the round is confirmed; the reads that it serves may proceed at its index. */
+  /** Called when the round is confirmed. The round's reads may then proceed at the confirmed index.
+   */
   void finish(CoreState state) {
     finish(state, roundIndex);
   }

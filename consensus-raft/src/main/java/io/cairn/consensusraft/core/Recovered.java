@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The state that a member starts from.
  *
- * @param self its id
+ * @param self the member's ID
  * @param incarnation the ID of its data directory
  * @param hardState its persisted term, vote and commit index
  * @param configuration the membership at {@code applied}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The leader's part: appends proposals, replicates its log, and advances the commit index.
  *
  * <p>Messages are built only after all inputs of a step, so that entries that arrived together
- * leave as one append per follower.
+ * are sent as one append per follower.
  */
 final class Replication {
   /**
@@ -241,7 +241,7 @@ final class Replication {
     }
   }
 
-  /** Sends to each follower the entries it lacks, as far as its window allows. */
+  /** Sends each follower its missing entries, as far as the follower's window allows. */
   void sendAll(Leader leader) {
     for (Progress progress : leader.followers) {
       while (progress.ready() && sendNext(leader, progress)) {}
@@ -257,9 +257,9 @@ final class Replication {
   }
 
   /**
-   * The highest index that every follower has acknowledged. A follower that needs entries older
-   * than those in memory, perhaps after a long downtime, is not counted: its entries are read from
-   * the log on disk.
+   * The highest index that every follower has acknowledged. A follower is ignored if it needs
+   * entries that are no longer in memory, as after a long downtime. Those entries are read from the
+   * log on disk.
    */
   long heldByAll() {
     long held = Long.MAX_VALUE;
@@ -390,7 +390,8 @@ final class Replication {
 
   /**
    * Whether this member has applied nothing for {@link #STALL_TIMEOUTS} election timeouts, although
-   * further entries are committed. Either the disk of its log or its storage engine hangs. The
+   * further entries are committed. This means that either the log's disk or the storage engine
+   * hangs. The
    * cluster continues, but this member responds to none of its clients and expires no leases.
    */
   private boolean isStalled(Leader leader) {

@@ -76,8 +76,9 @@ sealed interface Role {
     long lastChange;
 
     /**
-     * No command is accepted until this index is applied, because the entry there may remove this
-     * member's vote. If this member's log grew beyond that entry before the other members learn
+     * The leader refuses commands until this index is applied, because the entry there may remove
+     * this
+     * member's vote. If this member's log grew beyond that entry before the other members learned
      * that the entry is committed, this member would refuse to vote for any of them.
      */
     long quietUntil;
@@ -85,7 +86,8 @@ sealed interface Role {
     /** The voter that leadership is transferred to, or 0. */
     long transferTo;
 
-    /** The voter that leadership was last transferred to, successfully or not; 0 for none. */
+    /** The target of the last leadership transfer, whether or not the transfer succeeded; 0 for
+     * none. */
     long triedLast;
 
     /** The ticks since the transfer began. */
@@ -105,8 +107,8 @@ sealed interface Role {
     int checksWithoutProgress;
 
     /**
-     * Records that clients of {@code member} are waiting for that member to learn that the entry at
-     * {@code index} is committed.
+     * Records that {@code member} has clients that are waiting for the entry at {@code index} to be
+     * committed.
      */
     void awaitedBy(long member, long index) {
       Progress progress = find(member);

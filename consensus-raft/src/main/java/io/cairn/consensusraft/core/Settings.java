@@ -15,11 +15,11 @@ package io.cairn.consensusraft.core;
  * @param pendingBytesMax entry bytes of proposals that a leader has not passed to the state
  *     machine, because they are uncommitted or not yet on the leader's disk
  * @param readsMax read-index requests that wait for a round
- * @param windowBytesMax applied entries kept in memory for followers that lack them
+ * @param windowBytesMax bytes of applied entries kept in memory for followers that lack them
  * @param backlogBytesMax the limit on entry bytes in memory; beyond it, the content of unapplied
  *     entries is kept only in stable storage until they are applied
- * @param unappliedBytesMax entry bytes beyond which a member acknowledges no further entries until
- *     it has applied more
+ * @param unappliedBytesMax the limit on unapplied entry bytes; beyond it, a member delays its
+ * acknowledgements
  */
 public record Settings(
     int electionTicks,

@@ -5,7 +5,8 @@
  *
  * <p>One {@link io.cairn.consensusraft.core.RaftCore} holds the state of one member. It has no
  * threads, no clock, no files, no network, no log output and no randomness of its own, and must
- * never get any: time is {@link io.cairn.consensusraft.core.Input.Tick}, the disk is a token that
+ * never get any. Time arrives as {@link io.cairn.consensusraft.core.Input.Tick}, a disk write is a
+ * token that
  * comes back as {@link io.cairn.consensusraft.core.Input.Persisted}, and only the state machine
  * understands commands. Hence a test can step a whole cluster through every order of events.
  *

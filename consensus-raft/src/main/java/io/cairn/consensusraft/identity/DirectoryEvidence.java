@@ -7,14 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The history of a data directory, which a member sends in its handshakes. Peers use it to detect
+ * The history of a data directory, which a member sends in its handshakes. Peers use the history to
+ * detect
  * an outdated copy of the directory. A run is the time from one start of the process to its exit.
  * Encoding: version (1), last index (8), count (1), runs (8 each), big endian; later versions
  * append their fields.
  *
- * @param lastIndex the last entry of its log when this run of the process began; -1 if unknown
- * @param runs a random number for this run and for each start before it, newest first; 0 for starts
- *     by versions that recorded none
+ * @param lastIndex the last index of the member's log when this run of the process began; -1 if
+ * unknown
+ * @param runs the random numbers that identify this run and earlier runs, newest first; 0 for a run
+ * of a version that did not record the number
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /**

@@ -75,7 +75,8 @@ public final class IncarnationGuard {
   /**
    * Creates the guard of {@code core}.
    *
-   * @param onRefusal called once; it returns only if this member will send no further message
+   * @param onRefusal called once when this member is refused. It may return only if this member
+   * will send no further messages
    */
   public IncarnationGuard(
       RaftCore core,
@@ -113,7 +114,7 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Schedules a write of the records if they have changed, which under load happens with each
+   * Schedules a write of the peer records if they have changed. Under load, they change with each
    * heartbeat. Only one write runs at a time. On a slow disk there are pauses between writes,
    * because the log has priority.
    */
@@ -136,21 +137,23 @@ public final class IncarnationGuard {
     }
   }
 
-  /** Called when a member has accepted a connection from this one. */
+  /** Called when a peer has accepted a connection from this member. */
   public void acceptedBy(long member) {
     refusing.remove(member);
   }
 
   /**
-   * Called when a peer refuses this member, because it has seen a later state of this data
+   * Called when a peer refuses this member, because the peer has seen a later state of this data
    * directory, or another directory.
    *
-   * <p>One refusal by a known member is enough: the other members may have been disconnected, and
+   * <p>One refusal by a known member stops this member. The other members may have been
+   * disconnected, and
    * would accept this member's votes if the refusing member failed. Until this member has found its
    * cluster, a refusal by any member is enough. The reason is that an initial member with an
    * emptied directory knows only the other initial members, which may all have been replaced.
-   * Otherwise refusals by unknown members count only if they outnumber half of the known peers, so
-   * that a stray member of a former cluster cannot stop this member.
+   * Once the cluster is found, refusals by unknown members count only if their number exceeds half
+   * the number of known peers. A stray member of a former cluster therefore cannot stop this
+   * member.
    */
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {
@@ -168,7 +171,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Stops this member if a heartbeat shows that its directory was replaced by an older copy. The
+   * Stops this member if a heartbeat shows that the data directory was replaced by an older copy.
+   * The
    * commit index in a heartbeat never exceeds the index that this member has acknowledged, so the
    * log must reach that index. The core would detect the loss too, but would not record it.
    */
@@ -197,7 +201,8 @@ public final class IncarnationGuard {
     onRefusal.accept(new Refused(why));
   }
 
-  /** Whether the directory has been refused. The core must receive no further message then. */
+  /** Whether the directory has been refused. If so, the caller must stop passing messages to the
+   * core. */
   public boolean isRefused() {
     return isRefused;
   }
@@ -224,7 +229,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Names the members that refuse this one. The message is for the operator, so there is no stack
+   * Names the members that refuse this member. The message is for the operator, so there is no
+   * stack
    * trace.
    */
   public static final class Refused extends RuntimeException {

@@ -19,13 +19,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directories and restart counts of other members, which decide whose messages are
- * accepted.
+ * Tracks the data directories and restart counts of other members. These records determine whose
+ * messages are accepted.
  *
- * <p>A member whose data directory was emptied has another incarnation than the one bound by the
- * cluster. A member whose directory was replaced by an older copy shows a lower restart count than
+ * <p>A member whose data directory was emptied no longer has the incarnation to which the cluster
+ * bound it. A member whose directory was replaced by an older copy shows a lower restart count than
  * before, another run number for a known restart, or a log that ends before an acknowledged entry.
- * Both may have lost votes and entries on which the cluster relies, so their messages are ignored.
+ * Both kinds of member may have lost votes and entries on which the cluster relies, so their
+ * messages are ignored.
  */
 @ThreadSafe
 public final class PeerIncarnations implements PeerNetwork.Gate {
@@ -34,9 +35,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
    *
    * @param incarnation the ID of its data directory
    * @param boot its latest restart count
-   * @param run the random number of that run; 0 if it sent none
-   * @param acknowledged the last committed index that it had stored durably
-   * @param acknowledgedBoot the restart count with which it reported that index
+   * @param run the random number of that run; 0 if the member sent none
+   * @param acknowledged the last committed index that the member had stored durably
+   * @param acknowledgedBoot the restart count with which the member reported that index
    */
   record Seen(long incarnation, long boot, long run, long acknowledged, long acknowledgedBoot) {
     Seen withRun(long known) {
@@ -56,7 +57,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
    */
   public record Run(long boot, long number) {}
 
-  /** The maximum number of records of members that are not in the configuration. */
+  /** The maximum number of records kept for members outside the configuration. */
   static final int UNKNOWN_MEMBERS_MAX = 64;
 
   /** A restart count that is higher than any real count. It marks a directory as refused. */
@@ -117,7 +118,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
    * Records that this member's process has started again. The record is durable unless the write
    * fails.
    *
-   * @param lastIndex the last entry of its log
+   * @param lastIndex the last index of this member's log
    * @param commitIndex the highest known commit index
    * @return the directory's history, to be sent to peers
    */
@@ -137,7 +138,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return new DirectoryEvidence(lastIndex, List.copyOf(latest));
   }
 
-  /** A lower bound of the commit index of this member's log at its last start. */
+  /** A lower bound on the commit index that this member had at its last start. */
   public synchronized long committed() {
     return committed;
   }
@@ -226,7 +227,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Records that a peer has seen a later state of this member's directory. That peer may be down
+   * Marks this member's directory as permanently outdated, because a peer has seen a later state of
+   * the directory. That peer may be down
    * when this member is started again, and repeated restarts would raise the restart count until
    * the directory no longer looks outdated. This method therefore records a count that no directory
    * can reach.
@@ -286,8 +288,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Called when a member has reported to this leader that it holds committed entries up to an
-   * index.
+   * Called on the leader when a member reports that it holds the committed entries up to {@code
+   * index}.
    */
   public synchronized void acknowledged(long member, long index) {
     Seen known = seen.get(member);
@@ -303,7 +305,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return changed;
   }
 
-  /** Writes the changes since the last call; on a lane that may block. */
+  /** Writes the changes made since the last call. Call this method on a lane that may block. */
   public void save() {
     synchronized (writing) {
       PeerIncarnationsFile.Content content;

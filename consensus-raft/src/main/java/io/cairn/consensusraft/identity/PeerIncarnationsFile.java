@@ -15,12 +15,13 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code PEERS} in the log's directory: version, count, then for each member id,
- * incarnation, boot, acknowledged index and the boot of that acknowledgement (8 bytes each, big
- * endian); then for each member, in the same order, the number of its run; then the commit index of
- * this member's own log at its last start, the count of its runs, and boot and number of each; and
- * a CRC-32C. Earlier versions write and read only the part up to the members. The file is replaced
- * atomically, so a crash leaves the old or the new one.
+ * The file {@code PEERS} in the log's directory. It begins with a version and the number of
+ * members. Each member then has a record: ID, incarnation, boot, acknowledged index and the boot of
+ * that acknowledgement (8 bytes each, big endian). The members' run numbers follow, in the same
+ * order. Next come this member's commit index at its last start, the count of its own runs, and the
+ * boot and number of each run. The file ends with a CRC-32C. Earlier versions write and read only
+ * the part up to the member records. The file is replaced atomically, so a crash leaves either the
+ * old or the new content.
  */
 public final class PeerIncarnationsFile {
   private static final String NAME = "PEERS";
@@ -35,7 +36,7 @@ public final class PeerIncarnationsFile {
    *
    * @param seen the other members, as last seen
    * @param runs the numbers of this member's own runs, by boot
-   * @param committed the commit index of its own log at its last start
+   * @param committed this member's commit index at its last start
    */
   record Content(Map<Long, Seen> seen, SortedMap<Long, Long> runs, long committed) {}
 
@@ -54,7 +55,7 @@ public final class PeerIncarnationsFile {
 
   /**
    * Whether this member may have met another member. Every start writes the file, so a missing file
-   * must have been lost, and it may have listed peers.
+   * must have been lost. The result is then true, because the lost file may have listed peers.
    */
   public boolean mayKnowOthers() throws IOException {
     return !disk.exists(path()) || !read().seen().isEmpty();

@@ -12,8 +12,9 @@ import io.cairn.spi.network.PeerNetwork;
  *
  * <p>A connection to a peer is established once the peer has accepted this member's handshake. If a
  * peer knows a later state of the directory, its refusal must arrive before any message of this
- * member counts. Therefore messages are dropped until all peers are connected, for at most half an
- * election timeout: a peer that is unreachable by then is assumed to be down. Dropped messages are
+ * member counts. Messages are therefore dropped until all peers are connected, or until half an
+ * election timeout has passed. A peer that is still unreachable then is assumed to be down. Dropped
+ * messages are
  * sent again, as after a loss on the network.
  */
 @OnLane("raft")

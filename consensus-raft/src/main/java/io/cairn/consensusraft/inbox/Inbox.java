@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Two arrays are swapped, so that adding allocates nothing; the lock is held only to add one
  * item or to swap the arrays. The lane is woken only when it is idle: during a sync, any number of
  * items arrive without a system call. Items that can wait ({@link WakeUpPolicy}) do not wake the
- * lane; it takes them with the next item, or when it next polls.
+ * lane; the lane takes them with the next item, or when it next polls.
  *
- * <p><b>Bound.</b> Proposals are counted, with their bytes, from the moment they enter until {@link
- * #leave} is called for them; beyond the bound they are refused. The last eighth of the bound is
+ * <p><b>Bound.</b> The number and the total size of proposals are bounded, and proposals beyond the
+ * bound are refused. A proposal counts from its arrival until {@link #leave} is called for it. The
+ * last eighth of the bound is
  * reserved for clients with few proposals in flight. Everything else is bounded by the work that
  * the member itself has in flight.
  */
@@ -42,7 +43,8 @@ public final class Inbox {
   }
 
   /**
-   * The kinds of events that do not wake the lane by themselves, because another event will soon.
+   * The kinds of events that do not wake the lane by themselves, because another event will wake it
+   * soon.
    *
    * @param reports results of the member's own lanes
    * @param proposals proposals, while they form a batch
@@ -92,8 +94,8 @@ public final class Inbox {
   private int count;
 
   /**
-   * An empty inbox. From the first call of {@link #drained} on, it runs {@code drain} on {@code
-   * lane} when items are queued.
+   * Creates an empty inbox. After the first call of {@link #drained}, the inbox runs {@code drain}
+   * on {@code lane} when items are queued.
    */
   public Inbox(Lane lane, Runnable drain, long bytesMax, int countMax) {
     this.lane = lane;
@@ -138,7 +140,8 @@ public final class Inbox {
     return true;
   }
 
-  /** Adds a report of one of the member's own lanes, also after closing. */
+  /** Adds a report from one of the member's own lanes. Reports are accepted even after the inbox is
+   * closed. */
   public void report(Object item) {
     boolean wake;
     synchronized (lock) {
@@ -148,7 +151,7 @@ public final class Inbox {
   }
 
   /**
-   * Adds a report that need not wake the lane while the lane's {@link WakeUpPolicy} includes
+   * Adds a report. The report does not wake the lane if the current {@link WakeUpPolicy} defers
    * reports.
    */
   public void reportWithoutWaking(Object item) {
@@ -190,7 +193,8 @@ public final class Inbox {
   }
 
   /**
-   * Called when the lane has processed the items that it took. It is scheduled again if more have
+   * Called when the lane has processed the items that it took. The lane is scheduled again if more
+   * items have
    * arrived.
    *
    * @param policy the kinds of events that need not wake the lane
@@ -215,7 +219,8 @@ public final class Inbox {
   }
 
   /**
-   * Adds a last item, after which only reports are accepted; false if the inbox was closed already.
+   * Adds a last item and closes the inbox, which then accepts only reports. Returns false if the
+   * inbox was already closed.
    */
   public boolean close(Object last) {
     boolean wake;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetwork.Gate {
   public static final long WAITING_BYTES_MAX = 32 << 20;
 
-  // The memory that a frame takes in addition to its bytes. Counting it also limits the number of
-  // small frames.
+  // The memory overhead of a queued frame. Counting the overhead also limits the number of small
+  // frames.
   private static final int FRAME_OVERHEAD = 512;
 
   private final long self;

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends to the other members on the consensus channel. The messages of one step to one member share
- * a frame.
+ * Sends messages to other members on the consensus channel. All messages that one step sends to the
+ * same member share a frame.
  */
 @OnLane("raft")
 public final class Peers {

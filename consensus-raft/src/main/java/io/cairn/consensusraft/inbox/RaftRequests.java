@@ -52,11 +52,11 @@ public sealed interface RaftRequests {
   /**
    * A frame arrived from another member.
    *
-   * @param weight the bytes that it counts toward the queue's limit
+   * @param weight the frame's size in bytes, as counted toward the queue's limit
    */
   record Received(FrameCodec.Frame frame, long weight) implements OfMembers {}
 
-  /** Another member has accepted a connection from this member, or refused it. */
+  /** Another member has accepted or refused a connection from this member. */
   record Judged(long member, PeerNetwork.@Nullable Refusal refusal) implements OfMembers {}
 
   /** A complete snapshot has arrived. */

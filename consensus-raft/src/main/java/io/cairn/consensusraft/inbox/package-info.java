@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The queue of the raft lane, which receives proposals, reads, messages of other members, and
- * results of other lanes; and the sender of messages to other members.
+ * The queue of the raft lane, and the sender of messages to other members. The queue receives
+ * proposals, reads, messages of other members, and
+ * results of other lanes.
  *
  * <p>Start reading at {@link io.cairn.consensusraft.inbox.Inbox}.
  */

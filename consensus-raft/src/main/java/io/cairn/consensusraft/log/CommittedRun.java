@@ -159,7 +159,7 @@ public final class CommittedRun {
     return entries.getLast().index();
   }
 
-  /** Applies the run; on the apply lane, which owns {@code membership}. */
+  /** Applies the run. Call this method on the apply lane, which owns {@code membership}. */
   public Input apply(Membership membership) {
     Input outcome;
     if (binding != null) {

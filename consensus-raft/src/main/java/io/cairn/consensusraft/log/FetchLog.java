@@ -18,8 +18,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The log of a member that fetches a snapshot without running Raft. It records the snapshot as a
- * follower would if the leader had sent it unasked.
+ * The log of a member that fetches a snapshot without running Raft. The snapshot is recorded in the
+ * same way as a snapshot that a leader pushes to a follower.
  */
 @OnLane("raft")
 public final class FetchLog {
@@ -65,7 +65,8 @@ public final class FetchLog {
   }
 
   /**
-   * Makes the log continue after {@code point}, durably. It may succeed only once.
+   * Durably records that the log continues after {@code point}. Do not call this method again after
+   * it has succeeded.
    *
    * @param leaderTerm the term of the leader that sent the snapshot
    * @return false if the snapshot ends before the log begins; nothing is written then
@@ -83,8 +84,8 @@ public final class FetchLog {
         leaderTerm > old.term()
             ? new HardState(leaderTerm, 0, commit)
             : new HardState(old.term(), old.vote(), commit);
-    // If the log has the snapshot's last entry, a majority may rely on the entries after it.
-    // Otherwise those entries conflict with a committed entry, and can never be committed.
+    // If the log has the snapshot's last entry, a majority may rely on the entries that follow that
+    // entry. Otherwise those entries conflict with a committed entry, and can never be committed.
     boolean continues =
         point.index() <= found.lastIndex() && wal.termAt(point.index()) == point.term();
     wal.append(new Persist(0, promised, continues ? null : point, 0, List.of()));

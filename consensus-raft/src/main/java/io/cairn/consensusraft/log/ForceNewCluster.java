@@ -27,16 +27,16 @@ import java.util.TreeSet;
  * Lets a member continue alone when the majority is lost for good: all entries of its log count as
  * committed. New entries then make the member a voter and remove all other members.
  *
- * <p>etcd discards entries that it does not know to be committed. Cairn keeps them: a member learns
- * of a commit late, so clients may have received responses for the last entries, and no other
- * member is left that could contradict them.
+ * <p>etcd discards entries that it does not know to be committed. Cairn keeps them. A member learns
+ * of a commit late, so clients may already have received responses for the last entries. Also, no
+ * other member remains whose log could conflict with those entries.
  */
 public final class ForceNewCluster {
   private ForceNewCluster() {}
 
   /**
    * Appends entries that remove all other members. Appends nothing if this member is already the
-   * only one.
+   * only member.
    *
    * @return the entries of the log after the applied state, and the hard state that goes with them
    */

@@ -8,9 +8,9 @@ import io.cairn.spi.environment.OnLane;
 import java.util.TreeMap;
 
 /**
- * Decides how much of the log can be compacted. Entries that the state machine could still need
- * stay (C10). The log also keeps the entries that a slightly lagging member, or a member that is
- * receiving a snapshot, will need next. While a snapshot is checked and installed, more entries may
+ * Decides how much of the log can be compacted. The log keeps the entries that the state machine
+ * could still need (C10). It also keeps entries for members that lag slightly or are receiving a
+ * snapshot. While a snapshot is checked and installed, more entries may
  * be written than the log usually keeps. These entries stay until the receiver has them; otherwise
  * the receiver would need one snapshot after another.
  */
@@ -36,8 +36,8 @@ public final class LogCompactor {
   }
 
   /**
-   * After this many ticks without progress, entries are no longer kept for a member that received a
-   * snapshot.
+   * The log stops keeping entries for the receiver of a snapshot once the receiver has made no
+   * progress for this many ticks.
    */
   private static final int IDLE_TICKS_MAX = 100;
 
@@ -85,8 +85,8 @@ public final class LogCompactor {
   }
 
   /**
-   * Called when a snapshot is being sent to a member, so that the log keeps the entries after the
-   * current applied index for that member.
+   * Makes the log keep the entries after the current applied index for {@code member}. Called when
+   * a snapshot is being sent to that member.
    */
   public void pin(long member) {
     pinned.computeIfAbsent(member, _ -> new Pin(core.applied())).sending = true;
@@ -95,7 +95,7 @@ public final class LogCompactor {
   /**
    * Called when the transfer has ended.
    *
-   * @param index where the member continues, 0 if the transfer failed
+   * @param index the index of the snapshot that the member installed, or 0 if the transfer failed
    */
   public void sent(long member, long index) {
     Pin pin = pinned.get(member);
@@ -107,8 +107,8 @@ public final class LogCompactor {
   }
 
   /**
-   * Whether a member has caught up, except for the entries of one tick, or has stopped making
-   * progress.
+   * Whether a member's pin can be released. This is the case if the member lags by at most one
+   * tick, or has stopped making progress.
    */
   private boolean needsNoMore(long member, Pin pin) {
     if (pin.sending) {

@@ -29,7 +29,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Opens the log at start, and checks that it fits the state machine. */
+/** Opens the log at start, and checks that the log is consistent with the state machine. */
 public final class LogOpening {
   /** The open log, and the state that the core starts from. */
   public record Opened(Wal wal, Recovered recovered) {}

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs work on the log and the state machine: on the calling thread while this member is the only
- * one, and on separate lanes otherwise.
+ * Runs the tasks of the log and the state machine. In a single-member cluster, the tasks run on the
+ * calling thread. Otherwise they run on separate lanes.
  *
  * <p>The owning thread of the log and the state machine changes only while no work is pending, so
  * two threads never use them at once. Handing work to a lane, and its result to the inbox, makes
@@ -52,8 +52,7 @@ public final class LogPipeline {
   }
 
   /**
-   * Sets whether this member is the only one; work is then done without handing it to other
-   * threads.
+   * Sets whether the cluster has only this member. If so, work runs on the calling thread.
    */
   public void soleMember(boolean sole) {
     if (sole != inline && inFlight == 0) {
@@ -70,8 +69,8 @@ public final class LogPipeline {
   }
 
   /**
-   * After a delay, runs {@code write} on the log lane, and then runs the sync that {@code write}
-   * returns on the lane of {@code slot}. The pipeline must be using separate lanes.
+   * After a delay, runs {@code write} on the log lane. {@code write} returns a sync, which then
+   * runs on the lane of {@code slot}. The pipeline must be using separate lanes.
    */
   void sync(int slot, long delayNanos, Supplier<Supplier<RaftRequests.Synced>> write) {
     while (syncLanes.size() <= slot) {
@@ -83,8 +82,8 @@ public final class LogPipeline {
           Supplier<RaftRequests.Synced> sync = write.get();
           AtomicReference<RaftRequests.Synced> result = new AtomicReference<>();
           lane.execute(() -> result.set(sync.get()));
-          // Report in a separate task, because a simulation advances its clock by the duration of a
-          // task only before the next task of the same lane.
+          // Report in a separate task. A simulation adds a task's duration to its clock only when
+          // the next task of the same lane starts.
           lane.execute(() -> inbox.report(result.get()));
         };
     inFlight++;

@@ -11,7 +11,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes persists durable, with one sync at a time or, if {@link SyncPolicy} says so, with several.
+ * Makes persists durable. {@link SyncPolicy} decides whether syncs run one at a time or overlap.
  *
  * <p>A sync covers everything that was written before it began. Syncs may therefore complete in any
  * order, and the highest token counts.
@@ -30,7 +30,7 @@ public final class LogSyncs {
    */
   private long beginsAt;
 
-  /** Whether persists are queued for which no sync is scheduled, because all slots were busy. */
+  /** Whether queued persists are waiting for a free slot before their sync can be scheduled. */
   private boolean waitsForSlot;
 
   private long durableToken;
@@ -94,8 +94,8 @@ public final class LogSyncs {
   }
 
   /**
-   * Whether the outcome of work on the log is still new, that is, not already covered by an
-   * overlapping sync.
+   * Whether the outcome of a log task is new. Returns false if an overlapping sync has already
+   * covered the outcome.
    */
   public boolean isNews(Input outcome) {
     if (!(outcome instanceof Input.Persisted(long token))) {

@@ -26,14 +26,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on the log. An I/O error terminates the process: it is then unknown which part of the log is
+ * Performs the I/O on the log. An I/O error terminates the process. After such an error it is
+ * unknown which part of the log is
  * durable, and a repeated sync may succeed without having written anything.
  */
 @OnLane("log")
 public final class LogWork {
   /**
-   * The maximum bytes per sync. A larger sync would delay a follower's acknowledgement, which would
-   * stall the leader, because it limits unacknowledged entries.
+   * The maximum bytes per sync. A larger sync would delay a follower's acknowledgement. The delay
+   * would stall the leader, which limits the amount of unacknowledged entries.
    */
   private static final long SYNC_BYTES = 8 << 20;
 
@@ -45,8 +46,8 @@ public final class LogWork {
   private final RaftMetrics metrics;
   private final RecentOrigins origins = new RecentOrigins();
 
-  // Filled by the raft lane, emptied by the log lane: queued persists share one sync. Bounded by
-  // the bytes that the core lets proposals and followers have in flight.
+  // The raft lane fills this queue, and the log lane empties it. Queued persists share one sync.
+  // The queue is bounded by the core's limits on in-flight bytes for proposals and followers.
   private final ConcurrentLinkedQueue<Persist> queue = new ConcurrentLinkedQueue<>();
 
   /** The overlapping syncs whose completion has not been reported to the log, by token. */
@@ -110,7 +111,8 @@ public final class LogWork {
   }
 
   /**
-   * Writes all queued persists, and returns their sync for the lane of {@code slot} to run.
+   * Writes all queued persists, and returns the sync that makes them durable. The lane of {@code
+   * slot} must run that sync.
    *
    * @param durableToken the highest token that the raft lane knows to be durable
    */
@@ -194,8 +196,8 @@ public final class LogWork {
   /**
    * The entries that may be removed.
    *
-   * @param may entries up to this index are not needed
-   * @param should entries after this index should be kept for followers
+   * @param may the index up to which entries may be removed
+   * @param should the index after which entries should be kept for followers
    * @param bytesMax the log size beyond which entries are no longer kept for followers
    */
   record Cut(long may, long should, long bytesMax) {}

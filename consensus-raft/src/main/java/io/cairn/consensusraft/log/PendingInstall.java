@@ -22,7 +22,7 @@ public final class PendingInstall {
   private final LogPipeline logPipeline;
   private final CommittedRun.Membership membership;
 
-  /** The snapshot on which the core decides in the current step. */
+  /** The snapshot that the core accepts or rejects in the current step. */
   private @Nullable ReceivedSnapshot asked;
 
   /** The snapshot that is being recorded in the log, and the token of that persist. */

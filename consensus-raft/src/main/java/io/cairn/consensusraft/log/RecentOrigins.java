@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The origins of the newest log entries, which the log does not store. A follower that lags behind
- * the entries in the leader's memory is sent entries that were read from disk. Without their
- * origins the follower could not respond to the clients that proposed them.
+ * The origins of the newest log entries, which the log does not store. If a lagging follower needs
+ * entries that are no longer in memory, the leader reads them from disk. The follower needs their
+ * origins to respond to the clients that proposed those entries.
  */
 @OnLane("log")
 final class RecentOrigins {

@@ -9,8 +9,8 @@ import java.util.Arrays;
 /**
  * Decides from the durations of syncs whether several should be in flight.
  *
- * <p>With one sync at a time, a write waits for the sync in flight and then for its own.
- * Overlapping syncs avoids the first wait. That helps only on a slow disk, and only if the disk
+ * <p>With one sync at a time, a write waits for the sync in flight and then for its own sync.
+ * Overlapping the syncs avoids the first wait. That helps only on a slow disk, and only if the disk
  * works on several syncs at once. This class measures whether both conditions hold.
  */
 @OnLane("raft")
@@ -28,7 +28,7 @@ final class SyncPolicy {
   private static final long GAP_NANOS_MIN = 700_000;
 
   /**
-   * The duration of one sync divided by this number is the gap between the starts of two syncs. A
+   * The gap between the starts of two syncs is the duration of a sync divided by this number. A
    * write waits for at most one gap before its own sync begins.
    */
   private static final int GAPS_PER_SYNC = Wal.SYNCS_MAX - 1;

@@ -19,8 +19,9 @@ import java.util.TreeMap;
 /**
  * Proposals that other members forward to this member while it is the leader.
  *
- * <p>Each member numbers its proposals and sends each number once. A number that is not higher than
- * the last one is ignored without a response, because the outcome of that proposal is uncertain. So
+ * <p>Each member numbers its proposals and sends each number once. The leader accepts only
+ * increasing numbers. It ignores any other proposal without responding, because the outcome of that
+ * proposal is uncertain. So
  * a proposal enters this log at most once, and only the highest number of each running member has
  * to be remembered.
  */
@@ -39,7 +40,8 @@ public final class ForwardedProposals {
   /**
    * Creates a tracker without proposals.
    *
-   * @param recoveredTerm the term in which this process started; it knows no proposals that were
+   * @param recoveredTerm the term in which this process started. The tracker has no record of
+   * proposals that were
    *     forwarded in that term or before
    */
   public ForwardedProposals(RaftCore core, Peers peers, int payloadBytesMax, long recoveredTerm) {

@@ -5,7 +5,7 @@ import io.cairn.consensusraft.inbox.RaftRequests;
 import io.cairn.spi.consensus.Proposal;
 
 /**
- * A proposal of this process that is not in its own log.
+ * A proposal of this process that is not in the local log.
  *
  * @param origin the proposal, or a change that carries one
  * @param deadline when the proposal times out for its caller

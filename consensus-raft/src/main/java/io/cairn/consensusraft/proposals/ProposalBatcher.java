@@ -17,7 +17,8 @@ import java.util.List;
 /**
  * Collects proposals into batches for the core.
  *
- * <p>Even a small batch costs every member messages, wake-ups and a sync, which is most of the cost
+ * <p>Even a small batch causes messages, wake-ups and a sync on every member. This overhead is most
+ * of the cost
  * of a proposal under load. So while {@link #BATCHES_MAX} batches are uncommitted, the next batch
  * waits. It waits until an earlier batch is committed, until it holds {@link
  * Inbox#BATCH_BYTES_ENOUGH} bytes, or until a tick has passed. A single caller never waits, and
@@ -28,7 +29,8 @@ public final class ProposalBatcher {
   private static final int BATCHES_MAX = 3;
 
   /**
-   * The limit on uncommitted batches while syncs overlap. It is higher, because a batch that waited
+   * The limit on uncommitted batches while syncs overlap. This limit is higher than the normal
+   * limit, because a batch that waited
    * for a commit would miss the next sync.
    */
   private static final int OVERLAPPING_BATCHES_MAX = 32;

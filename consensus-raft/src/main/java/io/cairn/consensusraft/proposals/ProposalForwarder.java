@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each proposal is sent once, to one leader, with a unique number. The number identifies the
  * proposal when the leader replicates its entry to this member. The terms of the log never
  * decrease: once an entry of a later term is committed, no further entry of an earlier term will
- * be. A proposal that was sent in an earlier term and whose entry has not arrived by then is
- * certainly lost. The exception is a proposal whose entry may have arrived without its origin.
+ * be. At that point, a proposal from an earlier term is certainly lost if its entry has not
+ * arrived. The exception is a proposal whose entry may have arrived without its origin.
  */
 @OnLane("raft")
 public final class ProposalForwarder {
@@ -192,8 +192,8 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Called when a snapshot has replaced entries that this member did not see; any proposal may be
-   * among them.
+   * Called when a snapshot has replaced entries that this member did not see. Any forwarded
+   * proposal may be among those entries.
    */
   void passedOver() {
     sent.values().forEach(proposal -> proposal.uncertain = true);

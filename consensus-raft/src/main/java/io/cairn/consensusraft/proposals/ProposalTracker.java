@@ -62,7 +62,8 @@ public final class ProposalTracker {
   private final Deque<PendingProposal> held = new ArrayDeque<>();
 
   /**
-   * The deadlines of the proposals that were passed to the current step of the core. They are kept
+   * The deadlines of the proposals that were passed to the current step of the core. The deadlines
+   * are kept
    * because the core may refuse the proposals.
    */
   private final IdentityHashMap<Object, Long> unparked = new IdentityHashMap<>();
@@ -123,7 +124,7 @@ public final class ProposalTracker {
         end(drop.origin(), DropReason.TIMED_OUT);
       }
     }
-    // The entries that will replace these are other proposals with their own deadlines.
+    // The replacement entries will belong to other proposals, which have their own deadlines.
     abandonedThrough = Math.min(abandonedThrough, from - 1);
     long clamped = 0;
     while (!deadlines.isEmpty() && deadlines.getLast().lastIndex >= from) {
@@ -135,8 +136,8 @@ public final class ProposalTracker {
   }
 
   /**
-   * Called when a snapshot replaces the log up to {@code index}, whose entries this member did not
-   * see.
+   * Called when a snapshot replaces the log up to {@code index}. This member has not seen the
+   * entries that the snapshot covers.
    */
   public void overtakenBy(long index) {
     proposalForwarder.passedOver();
@@ -189,8 +190,8 @@ public final class ProposalTracker {
   }
 
   /**
-   * Forwards waiting proposals to the leader, if it is another member and the limit on forwarded
-   * proposals allows it.
+   * Forwards waiting proposals if another member is the leader, up to the limit on forwarded
+   * proposals.
    */
   public void dispatch() {
     if (waiting.isEmpty()) {
@@ -255,7 +256,8 @@ public final class ProposalTracker {
         end(lost.origin, DropReason.TIMED_OUT);
       }
     }
-    // Entries handed to the state machine get their response when they are applied.
+    // Entries that were passed to the state machine need no deadline, because they get their
+    // response when they are applied.
     while (!deadlines.isEmpty() && deadlines.getFirst().lastIndex <= core.handedOut()) {
       deadlines.removeFirst();
     }

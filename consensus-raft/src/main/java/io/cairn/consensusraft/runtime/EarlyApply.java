@@ -15,8 +15,8 @@ import java.util.List;
 @OnLane("raft")
 final class EarlyApply {
   /**
-   * Entries stay in memory until they are durable. Beyond this many bytes, further entries are
-   * applied only after they are durable.
+   * The limit on the bytes of entries that are applied before they are durable. Such entries stay
+   * in memory until they are durable.
    */
   private static final int UNLOGGED_BYTES_MAX = 4 << 20;
 

@@ -17,10 +17,12 @@ import java.util.List;
 /**
  * Shortens the first election timeout after a start.
  *
- * <p>A started member waits one to two election timeouts for a leader. Once it is connected to a
+ * <p>A newly started member waits one to two election timeouts for a leader. Once it is connected
+ * to a
  * majority, most of that wait is useless, because a leader in that majority would send a heartbeat
  * soon. The rest of the shortest timeout is then skipped except for two ticks, as in etcd. This
- * happens once after each start: in later elections, the previous leader may still be alive. The
+ * happens only once after each start, because in later elections, the previous leader may still be
+ * alive. The
  * random part of the timeout stays, so that members that start together do not campaign together.
  */
 @OnLane("raft")
@@ -61,8 +63,8 @@ final class ElectionTickAdvance {
   }
 
   /**
-   * Checks whether to skip ticks, and adds them to {@code inputs}, which hold the tick that has
-   * just passed.
+   * Adds extra ticks to {@code inputs} if the timeout can be shortened. {@code inputs} must already
+   * hold the tick that has just passed.
    */
   void tick(List<Input> inputs) {
     if (over) {
@@ -77,7 +79,7 @@ final class ElectionTickAdvance {
     }
   }
 
-  /** Adds {@code ticks} ticks to {@code inputs}; does nothing unless the number is positive. */
+  /** Adds {@code ticks} ticks to {@code inputs}; does nothing if the number is zero or negative. */
   private void skipTicks(int ticks, List<Input> inputs) {
     if (ticks <= 0) {
       return;

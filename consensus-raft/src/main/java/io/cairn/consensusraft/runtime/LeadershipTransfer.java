@@ -63,7 +63,7 @@ final class LeadershipTransfer {
     return successor;
   }
 
-  /** Whether stopping has to wait for the transfer, which has a timeout. */
+  /** Whether shutdown must still wait for the leadership transfer. The wait has a timeout. */
   boolean holdsStop(long now) {
     long leader = core.role().leader();
     handingOver &= (leader == 0 || leader == core.self()) && stopDeadline - now > 0;

@@ -7,17 +7,18 @@ package io.cairn.consensusraft.runtime;
  * <p>A leader holds all pending proposals, plus a copy of the entries in flight to each follower.
  * With a small heap, slow connections to two followers could fill the heap.
  *
- * @param inflightBytes sent to one follower and not acknowledged
- * @param pendingBytes proposals that a leader has not passed to the state machine
- * @param backlogBytes entries whose content stays in memory until the member applies them; entries
- *     in flight from the leader are additional
+ * @param inflightBytes the limit on unacknowledged entries per follower
+ * @param pendingBytes the limit on proposals that a leader has not passed to the state machine
+ * @param backlogBytes the limit on entries whose content stays in memory until the member applies
+ * them; entries
+ *     in flight from the leader are not counted
  */
 record MemoryBounds(int inflightBytes, int pendingBytes, long backlogBytes) {
   private static final int MIB = 1 << 20;
 
   /**
-   * Returns the bounds for a member whose own proposals may take {@code waitingBytes}, which is a
-   * sixteenth of its heap.
+   * Derives the bounds from {@code waitingBytes}, the memory limit for the member's own proposals.
+   * That limit is a sixteenth of the heap.
    */
   static MemoryBounds of(long waitingBytes) {
     long heapShare = waitingBytes * 16 / 6;

@@ -161,7 +161,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   /**
    * Whether the member that owns the data directory on {@code disk} may have had contact with other
-   * members. If so, they rely on the entries that its log has acknowledged. The member must not be
+   * members. If so, those members rely on the entries that this member has acknowledged. The member
+   * must not be
    * running.
    */
   public static boolean hasMetOthers(Disk disk) throws IOException {
@@ -169,12 +170,12 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   /**
-   * Creates the log of a member whose state was restored from a backup, so that its state machine
+   * Creates the log of a member whose state was restored from a backup. The member's state machine
    * is at {@code point} without having applied an entry. The log begins after that point, so
    * members that join later receive a snapshot. The log is durable when this method returns.
    *
-   * @param options only the ids are used
-   * @throws ConsensusException if a log exists already, or it cannot be written
+   * @param options the member's options, of which only the IDs are used
+   * @throws ConsensusException if a log exists already, or the new log cannot be written
    */
   public static void begin(
       ConsensusOptions options, AppliedPoint point, Disk disk, Lane background, EventLog events) {

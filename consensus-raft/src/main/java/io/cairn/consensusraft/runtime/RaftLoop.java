@@ -44,14 +44,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes queued events to the core and carries out its effects.
  *
- * <p>A put of a single member takes this path: the inbox is drained; the core appends; the log is
+ * <p>In a single-member cluster, a put takes this path: the inbox is drained; the core appends; the
+ * log is
  * written and synced; the core commits; the state machine applies, publishes and responds. All of
  * that happens in one {@link #drain} on one thread, while new arrivals form the next batch. If
  * there are other members, the messages to them are sent first. The log and the state machine then
  * work on separate lanes while the raft lane continues.
  *
- * <p>The obligations to the core (O1-O3, O6) are kept by {@code DurableOutbox}, by {@code
- * LogPipeline}, which gets its work in the order of the effects, and by {@code EarlyApply}.
+ * <p>The obligations to the core (O1-O3, O6) are met by {@code DurableOutbox}, {@code LogPipeline}
+ * and {@code EarlyApply}. {@code LogPipeline} receives its work in the order of the effects.
  */
 @OnLane("raft")
 final class RaftLoop {
@@ -146,7 +147,7 @@ final class RaftLoop {
             inquiry);
   }
 
-  /** The log's files, the lanes that work on it, and the configuration that it has committed. */
+  /** The log's files, the lanes that work on the log, and the committed configuration. */
   record Log(LogWork work, LogPipeline pipeline, CommittedRun.Membership membership) {}
 
   /** The clock, the event log, and the observer of a simulation. */
@@ -210,7 +211,7 @@ final class RaftLoop {
     if (isDue) {
       proposalBatcher.taken(core.lastIndex());
     } else if (proposalBatcher.isDue()) {
-      // One of the batches that the pending batch was waiting for has been committed.
+      // An earlier batch has been committed, so the pending batch can proceed.
       run(List.of(proposalBatcher.take()));
       proposalBatcher.taken(core.lastIndex());
     }
@@ -219,8 +220,9 @@ final class RaftLoop {
   }
 
   /**
-   * Decides which events need not wake the lane. These are results from the state machine if no
-   * entries are queued, proposals while a batch is forming, and reads while a read-index round is
+   * Decides which events need not wake the lane. Results from the state machine can wait if no
+   * entries are queued. Proposals can wait while a batch is forming. Reads can wait while a
+   * read-index round is
    * in flight. While the member is stopping, every event wakes the lane.
    */
   private void rest() {
@@ -355,8 +357,8 @@ final class RaftLoop {
   }
 
   /**
-   * Steps the core with {@code first}, and then with the inputs that its effects produce, until
-   * none are left.
+   * Steps the core with {@code first}. The effects of a step may produce new inputs, so this method
+   * keeps stepping until no inputs are left.
    */
   private void run(List<Input> first) {
     if (stopped) {
@@ -398,8 +400,8 @@ final class RaftLoop {
     if (begunAnewAt != 0) {
       own.overtakenBy(begunAnewAt);
     }
-    // This must precede any message that would let another member respond to clients. See
-    // tryReadIndex.
+    // Publish the status before sending any message that would let another member respond to
+    // clients. See tryReadIndex.
     notifyStateMachine(statusPublisher.update(effects.role()));
     proposalBatcher.stepped(effects.role(), syncs.overlaps());
     slowDisk.stepped(effects.role(), core.durableIndex(), time);
@@ -453,7 +455,7 @@ final class RaftLoop {
     if (!leadership.self()) {
       exchange.stopSending();
     }
-    // The state machine is not notified of a term that has no leader yet.
+    // Skip the notification if there is still no leader, even if the term has changed.
     if (leadership.leader() != 0 || notifiedLeader != 0) {
       notifiedLeader = leadership.leader();
       logPipeline.onApply(() -> {

@@ -12,8 +12,8 @@ import io.cairn.consensusraft.wal.WalOptions;
  * @param kept the applied entries that stay in the log for followers
  * @param appendBytesMax entry bytes per append message
  * @param inflightMax unacknowledged appends per follower
- * @param backlogBytesMax entries whose content stays in memory until they are applied; a small heap
- *     holds fewer
+ * @param backlogBytesMax the bytes of unapplied entries that stay in memory; a small heap lowers
+ * this limit
  */
 public record RaftSizes(
     WalOptions wal,

@@ -10,8 +10,9 @@ import io.cairn.spi.environment.TimeSource;
  * Detects a leader whose own log is persistently synced much later than the logs of a majority.
  *
  * <p>While the leader's log lags, every commit needs a full quorum of other members, and membership
- * changes wait for the leader's disk. A disk that is becoming slow may also stop altogether. A disk
- * that is as slow as the others is not detected, because a leadership transfer would gain nothing.
+ * changes wait for the leader's disk. A disk that is becoming slow may also stop altogether.
+ * Nothing is reported if all disks are equally slow, because a leadership transfer would gain
+ * nothing.
  */
 @OnLane("raft")
 final class SlowDiskWatch {
@@ -34,8 +35,8 @@ final class SlowDiskWatch {
   private static final int REST_TICKS = 600;
 
   /**
-   * The index of a committed entry that is not durable here, or 0; and the time when that entry was
-   * committed.
+   * The index of a committed entry that is not yet durable on this member, or 0. The next field
+   * holds the time at which that entry was committed.
    */
   private long awaited;
 

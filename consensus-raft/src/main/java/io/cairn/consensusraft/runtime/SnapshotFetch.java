@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a snapshot from the leader for a member that has lost its state ({@link
- * Consensus#fetchSnapshot}). It runs in place of {@link RaftLoop}, so the other members treat this
+ * Consensus#fetchSnapshot}). This class runs in place of {@link RaftLoop}, so the other members
+ * treat this
  * member as if it were down.
  *
  * <p>Without its state, the member does not know the other members. The other members connect to
- * it, and their heartbeats show which one leads.
+ * it, and their heartbeats show which member is the leader.
  */
 @OnLane("raft")
 final class SnapshotFetch implements SnapshotOutcomes {
@@ -65,8 +66,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private int ticksUntilRequest;
 
   /**
-   * The header of the heartbeat with the highest term that has arrived since the last snapshot
-   * request was due.
+   * The header of the highest-term heartbeat received since the last snapshot request was due.
    */
   private Message.@Nullable Header leader;
 

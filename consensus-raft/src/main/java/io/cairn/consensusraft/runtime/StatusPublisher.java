@@ -137,9 +137,9 @@ final class StatusPublisher {
       readable = Consensus.NO_INDEX;
     } else if (core.applied() >= readableFrom) {
       // In a single-member cluster, every response follows the publication of its result, so the
-      // published state is new enough for a read. That does not hold if another member, such as a
-      // learner or a member that was just removed, has responded for an entry that is not applied
-      // here yet.
+      // published state is new enough for a read. The exception is an entry that another member has
+      // already acknowledged to a client, but that is not applied here yet. That other member may
+      // be a learner, or may just have been removed.
       readable = isSole && core.applied() >= commitWithOtherVoters ? core.applied() : role.commit();
     }
   }

@@ -20,15 +20,16 @@ final class OutgoingTransfer {
   final long term;
   final long begunNanos;
 
-  /** The source of the parts, once the receiver has named the position to begin at. */
+  /** The source of the parts. It is set once the receiver has reported its start position. */
   @Nullable SnapshotSource source;
 
-  /** Parts that were sent and not acknowledged; the end message is the last of them. */
+  /** The parts that were sent but not yet acknowledged. The end message counts as the last part. */
   private final Deque<Unacknowledged> unacknowledged = new ArrayDeque<>();
 
   private long unacknowledgedBytes;
 
-  /** The last frame sent, which is resent when no part is unacknowledged. */
+  /** The last frame that was sent. After a timeout, this frame is resent if all parts have been
+   * acknowledged. */
   private Bytes last;
 
   long nextSequence;
@@ -68,7 +69,7 @@ final class OutgoingTransfer {
     }
   }
 
-  /** Whether the next part has to wait until the receiver has acknowledged some. */
+  /** Whether the send window is full, so that the next part must wait for an acknowledgement. */
   boolean isFull() {
     return unacknowledged.size() >= SnapshotSender.UNACKNOWLEDGED_MAX
         || unacknowledgedBytes >= Scale.bytes(SnapshotSender.UNACKNOWLEDGED_BYTES_MAX);

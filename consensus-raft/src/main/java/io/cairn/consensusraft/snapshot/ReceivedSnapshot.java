@@ -10,7 +10,7 @@ import io.cairn.spi.consensus.SnapshotSink;
  * @param transfer the ID of its transfer
  * @param from its sender
  * @param incarnation the incarnation of the sender's directory
- * @param term the term that the sender leads
+ * @param term the term in which the sender is the leader
  * @param point the log position of its state
  * @param sink installs the snapshot
  */

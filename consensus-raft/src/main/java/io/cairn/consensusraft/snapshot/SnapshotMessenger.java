@@ -15,7 +15,7 @@ record SnapshotMessenger(long self, long incarnation, PeerNetwork network) {
     send(to, encode(to, message));
   }
 
-  /** Sends a frame made by {@link #encode}, for the first time or again. */
+  /** Sends or resends a frame made by {@link #encode}. */
   void send(long to, Bytes frame) {
     network.send(to, Channel.SNAPSHOT, frame);
   }

@@ -15,8 +15,8 @@ public interface SnapshotOutcomes {
   void sent(long member, long index);
 
   /**
-   * Called when a snapshot has arrived. {@link SnapshotTransfers#installed} or {@code ignored} has
-   * to follow.
+   * Called when a snapshot has arrived. The implementation must later call {@link
+   * SnapshotTransfers#installed} or {@code ignored}.
    */
   void arrived(ReceivedSnapshot receivedSnapshot);
 

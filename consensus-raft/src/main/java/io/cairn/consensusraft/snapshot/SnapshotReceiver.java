@@ -48,7 +48,7 @@ final class SnapshotReceiver {
   void onBegin(Frame frame, SnapshotMessage.Begin begin) {
     IncomingTransfer current = incomingTransfer;
     if (current != null && current.transfer == begin.transfer()) {
-      // The sender has resent this part, because its acknowledgement was lost or is still in
+      // The sender has resent this part, because the acknowledgement was lost or is still in
       // flight.
       snapshotMessenger.send(
           frame.from(), new SnapshotMessage.Ready(begin.transfer(), current.resumeFrom));

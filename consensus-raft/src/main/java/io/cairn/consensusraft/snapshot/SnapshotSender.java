@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * #UNACKNOWLEDGED_MAX} parts in flight, and {@link TransferThrottle} limits their combined rate. If
  * the state grows about as fast as it is sent, the snapshot is sent at full speed.
  *
- * <p>A transfer begins when the receiver names the position to start from. Each acknowledgement
+ * <p>A transfer begins when the receiver reports the position to start from. Each acknowledgement
  * then allows further parts to be sent. Unacknowledged parts are sent again, and a receiver that
  * has vanished is abandoned. The leader is notified and decides whether to begin again.
  */
@@ -289,8 +289,8 @@ final class SnapshotSender {
   }
 
   /**
-   * Whether a silent receiver may still be working. It may be processing a part, or checking and
-   * installing the complete snapshot, for which there is no timeout.
+   * Whether a silent receiver may still be working. The receiver may be processing a part, or
+   * checking and installing the complete snapshot. Checking and installing have no timeout.
    */
   private static boolean mayBeWorking(OutgoingTransfer outgoingTransfer, long silentNanos) {
     return outgoingTransfer.ended

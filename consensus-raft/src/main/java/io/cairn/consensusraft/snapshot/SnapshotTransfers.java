@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * once; the work happens on one lane.
  *
  * <p>{@link SnapshotSender} sends and {@link SnapshotReceiver} receives. This class passes messages
- * to them on their lane, and checks their transfers for timeouts as long as there are any.
+ * to them on their lane, and checks for timeouts while any transfer is in progress.
  *
  * <p><b>Bounds.</b> One snapshot comes in at a time and {@link SnapshotSender#SENDING_MAX} go out,
  * each with at most {@link SnapshotSender#UNACKNOWLEDGED_MAX} parts in flight. The network's queues
@@ -51,8 +51,8 @@ public final class SnapshotTransfers {
   private boolean checking;
   private boolean closed;
 
-  // Bytes received and not yet processed. Incremented by the network's lanes, decremented by this
-  // one.
+  // Bytes received and not yet processed. Incremented by the network's lanes, decremented by the
+  // transfer lane.
   private final AtomicLong waitingBytes = new AtomicLong();
 
   /**
@@ -146,7 +146,8 @@ public final class SnapshotTransfers {
     });
   }
 
-  /** Ends all transfers; {@code then} runs on the lane, after all calls to the state machine. */
+  /** Aborts all transfers. {@code then} runs on the lane, after the last call to the state machine.
+   */
   public void close(Runnable then) {
     if (!lane.isCreated()) {
       then.run();
@@ -170,7 +171,7 @@ public final class SnapshotTransfers {
     try {
       frame = SnapshotCodec.decode(bytes);
     } catch (MalformedException e) {
-      // Treated as a lost message: the sender repeats it.
+      // Treat the message as lost. The sender will resend it.
       events.warn(
           "received a malformed part of a snapshot",
           field("remote-peer-id", Long.toHexString(from)),

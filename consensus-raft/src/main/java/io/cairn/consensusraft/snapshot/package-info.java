@@ -3,10 +3,11 @@
  * Transfers snapshots between members, part by part, on a dedicated lane and channel, so that
  * neither storage nor network can delay a heartbeat.
  *
- * <p>A transfer: the leader announces itself; the receiver reports how far an earlier transfer got;
- * the leader sends parts, a few of them unacknowledged at a time, and finally the index and term of
- * the state; the receiver checks the whole snapshot, hands it to the raft lane, and responds when
- * it is installed. Lost parts are sent again, and a vanished peer is abandoned. Either side can
+ * <p>A transfer begins when the leader announces itself. The receiver reports how far an earlier
+ * transfer got. The leader then sends the parts, with a few in flight at a time, followed by the
+ * index and term of the state. The receiver checks the whole snapshot, hands it to the raft lane,
+ * and responds when the snapshot is installed. Lost parts are sent again, and a vanished peer is
+ * abandoned. Either side can
  * begin again, with any leader, and resumes from the receiver's position. docs/cluster-protocol.md
  * has the messages.
  *

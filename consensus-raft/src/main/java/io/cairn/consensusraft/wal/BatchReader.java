@@ -13,7 +13,7 @@ final class BatchReader {
     /**
      * Receives one frame.
      *
-     * @param payload positioned at the payload and limited to it
+     * @param payload a buffer whose position and limit enclose the payload
      */
     void frame(int kind, byte format, byte flags, long term, long index, ByteBuffer payload);
   }
@@ -70,7 +70,7 @@ final class BatchReader {
     return at + WalFormat.BATCH_HEADER_BYTES + content.getInt(at + WalFormat.BATCH_BODY);
   }
 
-  /** Whether all frames of the batch at {@code at}, whose header is valid, are intact. */
+  /** Whether all frames of the batch at {@code at} are intact. The batch's header must be valid. */
   boolean isWhole(int at) {
     int end = end(at);
     if (end < at || end > content.limit()) {

@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes batches, one after another, into one buffer outside the heap, from which the file is
- * written without another copy.
+ * Encodes batches, one after another, into a single off-heap buffer. The file is written directly
+ * from that buffer.
  */
 final class BatchWriter {
   private final CRC32C crc = new CRC32C();

@@ -32,8 +32,8 @@ final class FoundSegments implements AutoCloseable {
   }
 
   /**
-   * Searches the directory; to be called once. If it throws, the caller closes the segments that
-   * are open.
+   * Searches the directory. Call this method only once. If it throws, the caller must close the
+   * open segments.
    */
   void search() throws IOException {
     for (String name : disk.list(options.directory())) {
@@ -96,8 +96,8 @@ final class FoundSegments implements AutoCloseable {
    *
    * <p>Segments are prepared in order, and each is durable before the next is prepared. The log
    * never recycles the segment that it writes to. So if a segment is missing before a prepared
-   * segment, the missing segment had been in use. If the newest segments are all missing, the last
-   * remaining one is marked as continued.
+   * segment, the missing segment had been in use. If the newest segments are all missing, the loss
+   * is detected because the last remaining segment is marked as continued.
    */
   private void passGap() throws IOException {
     long newest = used.isEmpty() ? 0 : used.lastKey();

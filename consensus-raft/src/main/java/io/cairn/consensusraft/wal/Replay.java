@@ -40,7 +40,7 @@ final class Replay {
     this.contentBytesMax = contentBytesMax;
   }
 
-  /** Sets the last index of the segments before the first one that is read. */
+  /** Sets the last log index that precedes the first segment to be read. */
   void beginAfter(long index) {
     lastIndex = index;
   }

@@ -34,8 +34,8 @@ final class RunIndex {
   private final Deque<Run> runs = new ArrayDeque<>();
 
   /**
-   * Adds an entry in the batch at {@code batch}. The entry replaces all entries at or after its
-   * index.
+   * Records an entry that is stored in the batch at {@code batch}. The entry replaces all entries
+   * from {@code index} on.
    */
   void add(Position batch, long index) {
     Run last = runs.peekLast();

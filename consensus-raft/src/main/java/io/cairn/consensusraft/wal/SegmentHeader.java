@@ -25,7 +25,8 @@ record SegmentHeader(
 
   private static final int USED_BYTES = WalFormat.HEADER_BYTES;
 
-  /** Writes both copies at the buffer's position, which must be 0, and advances it. */
+  /** Writes both copies of the header and advances the buffer's position. The position must
+   * initially be 0. */
   void write(ByteBuffer out) {
     writeCopy(out, 0);
     writeCopy(out, WalFormat.HEADER_BYTES);
@@ -33,8 +34,9 @@ record SegmentHeader(
   }
 
   /**
-   * Records in {@code segment} that the log continues in the next one; the caller syncs. Only the
-   * second copy is rewritten, so a torn write leaves the first one.
+   * Records in {@code segment} that the log continues in the next segment. The caller must sync the
+   * file. Only the second copy of the header is rewritten, so a torn write leaves the first copy
+   * intact.
    */
   static void markContinued(Segment segment) throws IOException {
     SegmentHeader header = read(segment);

@@ -54,13 +54,14 @@ final class SegmentPreparer {
   // The prepared segments in sequence order, at most readyMin. Filled under the lock {@code
   // making}, and emptied by the log.
   private final ConcurrentLinkedQueue<Segment> ready = new ConcurrentLinkedQueue<>();
-  // At most one refill is in flight: set by the thread that schedules it, cleared by the refill as
-  // it begins.
+  // Ensures that at most one refill is queued. The thread that schedules a refill sets the flag,
+  // and the refill clears the flag when it begins.
   private final AtomicBoolean refilling = new AtomicBoolean();
   // Written by the log's lane, read by metrics on any thread.
   private final AtomicLong stalls = new AtomicLong();
 
-  // Held while a segment is created, by the background lane, or by the log when none was ready.
+  // The lock that is held while a segment is created. The background lane normally creates
+  // segments, but the log does so if no segment is ready.
   private final Object making = new Object();
   private final Deque<String> spares = new ArrayDeque<>();
   private long nextSequence;
@@ -94,7 +95,8 @@ final class SegmentPreparer {
     }
   }
 
-  /** Prepares at least {@code count} segments before it returns, and the rest later. */
+  /** Prepares at least {@code count} segments before returning. The remaining segments are prepared
+   * in the background. */
   void start(int count) throws IOException {
     synchronized (making) {
       while (ready.size() < count) {
@@ -125,7 +127,7 @@ final class SegmentPreparer {
     return stalls.get();
   }
 
-  /** Recycles segments that the log does not need and that no reader uses. */
+  /** Recycles obsolete segments. Neither the log nor any reader may still use them. */
   void recycle(List<Segment> obsolete) {
     background.execute(() -> {
       try {
@@ -170,8 +172,8 @@ final class SegmentPreparer {
         }
       }
     } catch (IOException e) {
-      // The log creates the segment itself when it needs it, and terminates the process if that
-      // fails too.
+      // A warning is enough, because the log creates the segment on demand. If that fails too, the
+      // log terminates the process.
       log.warn("cannot prepare a log segment", field("error", String.valueOf(e)));
     }
   }

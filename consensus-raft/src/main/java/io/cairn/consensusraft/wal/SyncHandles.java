@@ -9,20 +9,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A separate open file for each sync that may be in flight.
+ * Keeps a separate file handle for each sync that may be in flight.
  *
- * <p>Linux reports a failed write-back once to each file that was open when the failure was first
- * reported. If concurrent syncs shared a file, one could receive the error while another reported
- * success for the lost data. All files of a segment are therefore opened before the first is used.
+ * <p>Linux reports a failed write-back once to each handle that was open when the failure was first
+ * reported. If concurrent syncs shared a handle, one sync could receive the error while another
+ * reported
+ * success for the lost data. All handles of a segment are therefore opened before any of them is
+ * used.
  */
 @OnLane("log")
 final class SyncHandles implements AutoCloseable {
   private final Disk disk;
 
-  /** The file that each slot used last; its sync may still be in flight. */
+  /** The handle that each slot used last. A sync on that handle may still be in flight. */
   private final @Nullable DiskFile[] used = new DiskFile[Wal.SYNCS_MAX];
 
-  /** The files of the current segment that their slots have not used yet. */
+  /** The handles of the current segment that are still unused, by slot. */
   private final @Nullable DiskFile[] fresh = new DiskFile[Wal.SYNCS_MAX];
 
   private long sequence = -1;
@@ -31,7 +33,7 @@ final class SyncHandles implements AutoCloseable {
     this.disk = disk;
   }
 
-  /** The file of {@code segment} for a slot that has no sync in flight. */
+  /** Returns the slot's handle for {@code segment}. The slot must have no sync in flight. */
   DiskFile of(Segment segment, int slot) throws IOException {
     if (segment.sequence() != sequence) {
       sequence = segment.sequence();

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.LongAdder;
  * The open log.
  *
  * <p>{@link #append} buffers, and {@link #sync} flushes the buffer with one write and one sync.
- * Everything before a completed sync survives a power failure; everything since may be lost, but
- * only from the end.
+ * Everything before a completed sync survives a power failure. Any suffix of the later writes may
+ * be lost.
  *
  * <p><b>Threads.</b> One thread at a time, the log lane. <b>Failure.</b> An {@link IOException} is
  * fatal: the content of the disk is unknown, and the process must exit.
@@ -124,8 +124,8 @@ public final class Wal implements AutoCloseable {
    *
    * @param background the lane that prepares segments
    * @param after the index after which entries are needed
-   * @param contentBytesMax after this many bytes of entries, commands are recovered without their
-   *     content, which has to be read when it is needed
+   * @param contentBytesMax the limit on the bytes of entries that are loaded. Further commands are
+   * recovered without their content, which must be read on demand
    * @throws WalDamagedException if data that had been durable is missing
    */
   public static Wal open(
@@ -173,7 +173,7 @@ public final class Wal implements AutoCloseable {
     }
   }
 
-  /** Whether {@code directory} has a segment, as it does once the log has been opened. */
+  /** Whether {@code directory} contains a segment. This is true once the log has been opened. */
   public static boolean exists(Disk disk, String directory) throws IOException {
     return disk.list(directory).stream().anyMatch(name -> name.endsWith(WalFormat.SUFFIX));
   }
@@ -259,7 +259,7 @@ public final class Wal implements AutoCloseable {
   /**
    * Writes the buffer, and returns a sync for another thread to run. The log must not be empty.
    *
-   * @param slot a number below {@link #SYNCS_MAX} that no sync in flight uses
+   * @param slot a number below {@link #SYNCS_MAX} that is not in use by another sync
    */
   public PendingSync beginSync(int slot) throws IOException {
     fillPage();
@@ -340,8 +340,7 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * The last index that precedes the log's tail of about {@code bytes} bytes. The tail consists of
-   * whole segments.
+   * Returns the last index before the newest segments that hold about {@code bytes} bytes in total.
    */
   public long endBefore(long bytes) {
     if (segments.isEmpty()) {
@@ -355,7 +354,7 @@ public final class Wal implements AutoCloseable {
     return cutIndex;
   }
 
-  /** The term of an entry in the log, or of the last one that was compacted away. */
+  /** The term of an entry in the log, or of the last entry that was compacted away. */
   public long termAt(long index) throws IOException {
     if (index == cutIndex) {
       return cutTerm;
@@ -404,7 +403,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Records a snapshot. The caller has written the open batch, so that entries before and after the
+   * Records a snapshot. The caller must already have written the open batch, so that entries before
+   * and after the
    * snapshot never share a batch.
    */
   private void takeSnapshot(SnapshotPoint snapshot) throws IOException {
@@ -478,8 +478,8 @@ public final class Wal implements AutoCloseable {
       // Without this mark in the previous segment, a log that has lost its newest files would
       // appear complete.
       SegmentHeader.markContinued(previous);
-      // A segment may be used only if all before it are durable; otherwise a crash could leave a
-      // gap.
+      // A segment may be used only if all earlier segments are durable; otherwise a crash could
+      // leave a gap.
       previous.file().sync();
       durable = end;
     }

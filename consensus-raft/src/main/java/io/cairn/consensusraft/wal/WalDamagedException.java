@@ -4,7 +4,8 @@ package io.cairn.consensusraft.wal;
 import java.io.IOException;
 
 /**
- * The log has lost data that was durable. Opening it would break guarantees made to clients and
+ * The log has lost data that was durable. Opening the log would break guarantees made to clients
+ * and
  * other members.
  */
 public final class WalDamagedException extends IOException {

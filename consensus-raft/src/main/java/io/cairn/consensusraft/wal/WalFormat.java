@@ -42,7 +42,7 @@ final class WalFormat {
   static final int FRAME_FORMAT = 25;
   static final int FRAME_FLAGS = 26;
 
-  // Kinds of frames in addition to those of entries. A STATE frame has the vote in its index field.
+  // The kinds of frames that do not hold entries. A STATE frame stores the vote in its index field.
   static final int STATE = 16;
   static final int BASE = 17;
   static final int SNAPSHOT = 18;

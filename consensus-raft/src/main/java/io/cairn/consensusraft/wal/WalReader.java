@@ -60,8 +60,7 @@ final class WalReader {
   }
 
   /**
-   * Reads the valid batches of one piece, and returns the offset of the first batch that it has not
-   * read.
+   * Reads the valid batches of one piece, and returns the offset of the first unread batch.
    */
   private static long readBatches(Segment segment, long at, EntryCollector collector)
       throws IOException {
@@ -79,7 +78,7 @@ final class WalReader {
     return at + next;
   }
 
-  /** Reads a batch that is larger than a piece, or reports that it is damaged. */
+  /** Reads a batch that is larger than a piece, or reports that the batch is damaged. */
   private static long readBatch(Segment segment, long at, EntryCollector collector)
       throws IOException {
     ByteBuffer header = read(segment, at, WalFormat.BATCH_HEADER_BYTES);

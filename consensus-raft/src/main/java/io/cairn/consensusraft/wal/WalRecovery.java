@@ -36,7 +36,7 @@ final class WalRecovery implements AutoCloseable {
   /** The furthest position that any record claims to be durable. */
   private Position claimedDurable = Position.NOWHERE;
 
-  /** The end of the last batch that the latest {@link #claimIn} has found. */
+  /** The end of the last batch found by the latest call of {@link #claimIn}. */
   private int lastSign;
 
   private Position end = Position.NOWHERE;
@@ -180,8 +180,8 @@ final class WalRecovery implements AutoCloseable {
   }
 
   /**
-   * Searches the loaded segment from {@code from} on for batches, and returns the durable position
-   * that they record.
+   * Scans the loaded segment for batches, starting at {@code from}. Returns the highest durable
+   * position recorded in those batches.
    */
   private Position claimIn(Segment segment, int from) {
     BatchReader reader = new BatchReader(segment.salt(), content, 0);
@@ -202,8 +202,8 @@ final class WalRecovery implements AutoCloseable {
   }
 
   /**
-   * Checks that no entry after the compacted index is missing, as it would be if the oldest segment
-   * were lost.
+   * Checks that the log has every entry after the compacted index. This detects the loss of the
+   * oldest segment.
    */
   private void checkComplete() throws WalDamagedException {
     if (usedSegments.isEmpty() || replay.isComplete()) {

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * The payload of binding entries: member, incarnation (8 bytes each, big endian).
  *
  * @param member the member that is bound
- * @param incarnation the ID of its valid data directory from this entry on
+ * @param incarnation the ID of the member's valid data directory from this entry on
  */
 public record Binding(long member, long incarnation) {
   public Bytes encode() {

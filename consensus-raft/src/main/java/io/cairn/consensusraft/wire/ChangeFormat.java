@@ -52,8 +52,8 @@ public final class ChangeFormat {
   }
 
   /**
-   * Converts a configuration of the state machine, with the incarnations that {@code known} has for
-   * its members.
+   * Converts a configuration from the state machine's type to the core's type. The members'
+   * incarnations are taken from {@code known}.
    */
   public static Configuration toCore(
       io.cairn.spi.consensus.Configuration configuration, Configuration known) {

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames of the consensus channel: sender and receiver, then messages until the end. All messages
- * of a step to one member can share a frame.
+ * Encodes the frames of the consensus channel. A frame holds the sender and the receiver, followed
+ * by messages. All messages that one step sends to the same member can share a frame.
  *
  * <p>Payloads are copied once into a frame, and are not copied when the frame is decoded: the
  * result of {@link #decode} shares the frame's array.
@@ -55,8 +55,8 @@ public final class FrameCodec {
   public record Frame(Sender sender, long to, List<PeerMessage> messages) {}
 
   /**
-   * The sender, with the values from which the receiver checks that the sender's data directory is
-   * not outdated.
+   * Identifies the sender. The receiver uses these values to detect that the sender's data
+   * directory was wiped or rolled back.
    *
    * @param id the member
    * @param incarnation the incarnation of its directory
@@ -81,7 +81,8 @@ public final class FrameCodec {
       out.writeVarint(sender.recoveredIndex);
     }
 
-    /** Adds a message, whose sender, receiver and incarnation are those of the frame. */
+    /** Adds a message. The message's sender, receiver and incarnation must match those of the
+     * frame. */
     public void add(PeerMessage message) {
       switch (message) {
         case PeerMessage.Raft raft -> write(out, raft.message());

@@ -11,9 +11,10 @@ public sealed interface PeerMessage {
   record Raft(Message message) implements PeerMessage {}
 
   /**
-   * Proposals for the leader of one term, in the order in which they were made, each sent once.
+   * Forwards proposals, in their original order, to the leader of one term. Each proposal is sent
+   * only once.
    *
-   * @param term the only term in which they may enter the log
+   * @param term the only term in which the proposals may enter the log
    * @param boot the restart count of the sender; proposals are numbered anew after each restart
    * @param firstSequence the number of the first proposal; the others follow without gaps
    */
@@ -27,7 +28,7 @@ public sealed interface PeerMessage {
    */
   record Item(boolean change, Bytes payload) {}
 
-  /** The receiver refuses a forwarded proposal, which will never enter the log. */
+  /** Reports that a forwarded proposal was refused and will never enter the log. */
   record Refused(long boot, long sequence, Refusal reason) implements PeerMessage {}
 
   /** Why a proposal was refused. The codes are part of the wire format and must never change. */
@@ -38,7 +39,7 @@ public sealed interface PeerMessage {
     NOT_NOW(2),
     /** Too many proposals are uncommitted. */
     OVERLOADED(3),
-    /** Another membership change is pending, or this one is invalid. */
+    /** Another membership change is pending, or the proposed change is invalid. */
     CHANGE_REFUSED(4);
 
     private final int code;
