@@ -9,7 +9,8 @@ import java.util.Locale;
 
 /**
  * Checks that a peer connects from an address that its certificate is valid for. As in etcd, the
- * address is compared with the certificate's IP addresses, and its DNS names are checked through
+ * address is compared with the certificate's IP addresses, and the certificate's DNS names are
+ * checked through
  * DNS look-ups.
  */
 final class AddressCheck {
@@ -49,7 +50,8 @@ final class AddressCheck {
     this.resolver = resolver;
   }
 
-  /** Refuses {@code certificate} unless it is valid for {@code remote}, or names no host at all. */
+  /** Checks that {@code certificate} is valid for {@code remote}. A certificate that names no host
+   * is also accepted. */
   void verify(CertificateNames certificate, String remote) throws CertificateException {
     if (certificate.all().isEmpty()) {
       return;

@@ -104,8 +104,9 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Whether a certificate has to be issued again: it is missing, damaged, issued by another CA or
-   * not valid for all {@code hosts}, or less than a third of its lifetime is left.
+   * Whether a certificate has to be issued again. It is due if it is missing, damaged, issued by
+   * another CA or invalid for any of the {@code hosts}. It is also due if less than a third of its
+   * lifetime is left.
    */
   public boolean isDue(Path certificate, Path key, List<String> hosts) {
     try {

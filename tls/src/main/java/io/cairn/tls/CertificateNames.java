@@ -41,10 +41,11 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   private static final Pattern IPV4 =
       Pattern.compile("((0|[1-9][0-9]{0,2})\\.){3}(0|[1-9][0-9]{0,2})");
 
-  /** The characters of a {@code PrintableString}, and two that Go tolerates in it. */
+  /** The characters allowed in a {@code PrintableString}, plus two more that Go accepts. */
   private static final Pattern PRINTABLE = Pattern.compile("[A-Za-z0-9 '()+,./:=?*&-]*+");
 
-  /** Decodes the names. The JDK's decoder is not used: it drops all names if it rejects one. */
+  /** Decodes the names. The JDK's decoder is not used, because a single rejected name makes it drop
+   * all names. */
   static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
     try {
       List<AltName> altNames = new ArrayList<>();
@@ -72,7 +73,8 @@ record CertificateNames(String commonName, List<AltName> altNames) {
     return name;
   }
 
-  /** The last common name of the subject, unescaped, because it may be used as a user name. */
+  /** The last common name of the subject. It is returned unescaped, because it may be used as a
+   * user name. */
   private static String commonNameOf(X509Certificate certificate) throws IOException {
     String name = "";
     for (RDN part :
@@ -134,7 +136,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
             || (labels.size() > 1 && hosts.contains("*" + name.substring(name.indexOf('.')))));
   }
 
-  /** Refuses the certificate unless it is valid for {@code host}. */
+  /** Checks that the certificate is valid for {@code host}. */
   void requireMatch(String host) throws CertificateException {
     if (matches(host)) {
       return;

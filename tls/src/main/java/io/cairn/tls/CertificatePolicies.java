@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * The policy extensions of a certificate, and their validation (RFC 5280, 6.1).
  *
  * <p>A member accepts any policy, so a chain fails only if it requires an explicit policy and its
- * certificates have no policy in common. That depends only on the lowest level of the RFC's policy
- * tree, which is a set. Each of the three counters is the number of further certificates after
+ * certificates have no policy in common. The outcome depends only on the lowest level of the RFC's
+ * policy tree, so a set replaces the tree. Each of the three counters is the number of further
+ * certificates after
  * which a rule takes effect.
  *
  * @param asserted the policies of the certificate
- * @param mappings the policies that stand for others below this CA
+ * @param mappings the policy mappings that apply below this CA
  * @param requireExplicit when a policy becomes mandatory
  * @param inhibitMapping when mappings cease to apply
  * @param inhibitAny when {@code anyPolicy} ceases to match
@@ -84,7 +85,8 @@ record CertificatePolicies(
     return value == null || value.longValueExact() < 0 ? NEVER : value.longValueExact();
   }
 
-  /** Whether the policies of a chain, leaf first, are valid. Those of the root do not count. */
+  /** Whether the policies of a chain are valid. The chain must begin with the leaf. The root's
+   * policies are ignored. */
   static boolean areValid(List<ParsedCertificate> chain) {
     if (chain.size() == 1) {
       return true;

@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for a valid chain from a certificate to a trusted CA, by the rules of Go's {@code
- * crypto/x509}, which decide what etcd accepts.
+ * crypto/x509}. Those rules determine what etcd accepts.
  *
  * <p>The JDK's PKIX validator is more lenient in some checks and stricter in others. It takes only
- * the name and key of a trusted CA, whereas Go also checks its dates and constraints. It enforces
- * the key usage of the leaf, which Go ignores, and ignores the extended key usage of CAs, which Go
- * enforces.
+ * the name and key of a trusted CA, whereas Go also checks its dates and constraints. Only the JDK
+ * enforces the key usage of the leaf. Only Go enforces the extended key usage of CAs.
  *
  * <p>The search is depth-first and tries trusted CAs before intermediates. The order of the
  * intermediates does not matter, and unneeded ones are ignored. An instance serves one search.
@@ -27,7 +26,8 @@ final class ChainVerifier {
    */
   static final int CANDIDATES_MAX = 100;
 
-  /** Bounds the product of names and name constraints, over all chains of one search. */
+  /** The maximum number of comparisons (names times name constraints), summed over all chains of
+   * one search. */
   static final long COMPARISONS_MAX = 1_000_000;
 
   /** The role that a certificate must be valid for. */
@@ -79,10 +79,11 @@ final class ChainVerifier {
   }
 
   /**
-   * Verifies the certificates of a handshake, of which the first is the leaf.
+   * Verifies the certificates of a handshake. The first certificate is the leaf.
    *
    * @return a valid chain, from the leaf to a trusted certificate
-   * @throws CertificateException with the reason and the remedy, if there is none
+   * @throws CertificateException if there is no valid chain. The message gives the reason and the
+   * remedy
    */
   static List<ParsedCertificate> verify(
       List<X509Certificate> presented, TrustedCas trusted, Usage usage, Instant now)
@@ -178,7 +179,8 @@ final class ChainVerifier {
   }
 
   private void checkIssuer(ParsedCertificate issuer, boolean isRoot) throws CertificateException {
-    // Certificates before version 3 have no extensions. Only a trusted one may act as a CA.
+    // Certificates before version 3 have no extensions. Such a certificate may act as a CA only if
+    // it is trusted.
     boolean isCa = issuer.isCa() || (isRoot && issuer.x509().getVersion() < 3);
     if (!isCa || !issuer.maySignCertificates()) {
       throw Refusals.of(

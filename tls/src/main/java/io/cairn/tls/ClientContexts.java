@@ -29,7 +29,7 @@ public final class ClientContexts {
    * A context from PEM files, which are read once.
    *
    * @param credentials the client certificate, if there is one
-   * @param caFile the trusted CAs; without it, those of the system
+   * @param caFile the trusted CAs; if absent, the system's CAs are trusted
    * @param skipsVerification whether any server certificate is accepted
    * @throws IOException naming the file that cannot be used
    */

@@ -19,8 +19,9 @@ import org.bouncycastle.asn1.ASN1TaggedObject;
  * The names that a CA may certify (RFC 5280, 4.2.1.10). As in Go, the constraints apply to all
  * subject alternative names below the CA, and not to subjects or common names.
  *
- * @param permitted if it has entries of a name's kind, one of them must contain the name
- * @param excluded none of them may contain the name
+ * @param permitted the permitted subtrees. A name must lie in a subtree of its own kind, if the
+ * list has any of that kind
+ * @param excluded the excluded subtrees. A name must lie outside all of them
  * @param isComplete false if constraints of other kinds, such as directory names, were dropped
  */
 record NameConstraints(List<AltName> permitted, List<AltName> excluded, boolean isComplete) {
@@ -87,7 +88,8 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded, boolean 
     return permitted.size() + excluded.size();
   }
 
-  /** Refuses {@code certificate} if these constraints of {@code ca} forbid one of its names. */
+  /** Checks that every name in {@code certificate} satisfies these constraints, which belong to
+   * {@code ca}. */
   void check(ParsedCertificate certificate, ParsedCertificate ca) throws CertificateException {
     for (AltName name : certificate.names().altNames()) {
       String violation = violation(name);

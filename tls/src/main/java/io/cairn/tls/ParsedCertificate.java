@@ -26,8 +26,8 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate with the fields that verification reads. Parsing fails where Go's parser fails; the
- * JDK ignores a malformed extension unless it is critical. Immutable.
+ * A certificate with the fields that verification reads. Parsing fails where Go's parser fails. The
+ * JDK alone would reject a malformed extension only if it is critical. Immutable.
  */
 final class ParsedCertificate {
   /** The extensions that verification accepts as critical, whatever they contain. */
@@ -121,7 +121,8 @@ final class ParsedCertificate {
     return value == null ? List.of() : List.of(ASN1Sequence.getInstance(value).toArray());
   }
 
-  /** Go compares names by their encoding; the JDK would ignore case, spaces and string types. */
+  /** Returns the encoded name, because Go compares names by their encoding. The JDK would ignore
+   * case, spaces and string types. */
   static String encoded(X500Principal name) {
     return new String(name.getEncoded(), ISO_8859_1);
   }
@@ -231,7 +232,8 @@ final class ParsedCertificate {
     return Objects.equals(keyId, child.issuerKeyId);
   }
 
-  /** Whether both certify the same names and key, as cross-signed certificates of one CA do. */
+  /** Whether both certificates have the same names and key, as cross-signed certificates of one CA
+   * do. */
   boolean isSameEntity(ParsedCertificate other) {
     return subject.equals(other.subject)
         && Arrays.equals(x509.getPublicKey().getEncoded(), other.x509.getPublicKey().getEncoded())

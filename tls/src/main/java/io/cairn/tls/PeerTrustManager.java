@@ -22,20 +22,22 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the certificate of the remote side of a connection is accepted: its chain,
  * revocation, names and address. Thread-safe.
  *
- * <p>The JDK adds its own checks to a trust manager unless it is an {@link
- * X509ExtendedTrustManager}, so only the checks of this class apply.
+ * <p>This class extends {@link X509ExtendedTrustManager} so that only its own checks apply. The JDK
+ * adds further checks to any other kind of trust manager.
  */
 final class PeerTrustManager extends X509ExtendedTrustManager {
   private final Rules rules;
 
-  // Handshakes on any thread move this time earlier. It is read when an engine is created.
+  // The earliest expiry time in any accepted chain. Handshakes update it on any thread, and it is
+  // read when an engine is created.
   private final AtomicReference<Instant> firstExpiry = new AtomicReference<>(Instant.MAX);
 
   /**
    * The requirements for the remote side.
    *
-   * @param trusted the CAs at which its chain may end
-   * @param revoked the serial numbers of revoked certificates; as in etcd, of any issuer
+   * @param trusted the CAs that serve as trust anchors
+   * @param revoked the serial numbers of revoked certificates. As in etcd, the issuer is not
+   * compared
    * @param checks the operator's further requirements
    * @param resolver looks up names for the address check
    * @param clock the time at which certificates must be valid

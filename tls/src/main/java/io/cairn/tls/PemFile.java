@@ -131,7 +131,8 @@ record PemFile(Path path, String content) {
           return decrypt(each, password);
         }
         default -> {
-          // Certificates may follow or precede the key, and parameters of curves may precede it.
+          // Skip other objects. Certificates may follow or precede the key, and curve parameters
+          // may precede the key.
         }
       }
     }

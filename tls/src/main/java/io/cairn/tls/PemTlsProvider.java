@@ -123,8 +123,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   }
 
   /**
-   * Whether both files exist from an earlier start and are intact. Clients may have copied the
-   * certificate, so it is used until it expires.
+   * Whether both files exist from an earlier start and are intact. The certificate is reused until
+   * it expires, because clients may have copied it.
    */
   private static boolean isUsable(Credentials.Generated wanted) {
     try {

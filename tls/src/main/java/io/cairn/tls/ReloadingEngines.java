@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * The TLS engines of one role, created from files that may change.
  *
  * <p>The files are read twice a second and compared by content, because modification times are
- * unreliable when files are replaced through symbolic links. Changed files are used completely or
- * not at all.
+ * unreliable when files are replaced through symbolic links. A reload is atomic: either all changed
+ * files take effect or none do.
  */
 final class ReloadingEngines implements TlsEngines {
   private static final long PERIOD_NANOS = 500_000_000;
@@ -39,7 +39,8 @@ final class ReloadingEngines implements TlsEngines {
   private final Lane lane;
   private final EventLog log;
 
-  // Written by the lane, read by every thread that creates an engine; each uses the newest.
+  // Written by the lane, read by every thread that creates an engine. Each engine uses the latest
+  // value.
   private volatile SessionScope loaded;
 
   // Owned by the lane after the first check.
@@ -95,7 +96,8 @@ final class ReloadingEngines implements TlsEngines {
       }
       lastWarning = null;
     } catch (IOException | RuntimeException e) {
-      // Libraries throw unchecked exceptions for damaged files, which must not stop the checks.
+      // Libraries throw unchecked exceptions for damaged files. The periodic checks must continue
+      // after such an exception.
       warnOnce(String.valueOf(e.getMessage()));
     }
   }
@@ -140,7 +142,8 @@ final class ReloadingEngines implements TlsEngines {
     return factory.engine(loaded, remoteHost, remotePort);
   }
 
-  /** When the certificate that new connections present expires; empty if they present none. */
+  /** The expiry time of the certificate for new connections; empty if there is no such certificate.
+   */
   Optional<Instant> validUntil() {
     return loaded.validUntil();
   }

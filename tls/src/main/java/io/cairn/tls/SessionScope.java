@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The JDK does not consult the trust manager when it resumes a session. It also issues a new
  * ticket each time and ignores the session timeout for tickets, so a client could keep resuming
  * forever. But tickets and sessions belong to one {@link SSLContext}. That context is therefore
- * replaced when the first certificate that it has accepted expires. Every client then performs one
+ * replaced as soon as any certificate that it has accepted expires. Every client then performs one
  * full handshake, and no state is kept per client.
  */
 final class SessionScope {
@@ -57,7 +57,7 @@ final class SessionScope {
     return generation.context();
   }
 
-  /** A context that knows no earlier session, so that the remote side is verified again. */
+  /** A context with no cached sessions, so that the remote side is verified again. */
   SSLContext isolated() {
     return create(own, rules).context();
   }

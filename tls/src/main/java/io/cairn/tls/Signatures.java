@@ -30,8 +30,8 @@ final class Signatures {
   private static final int RSA_BITS_MIN = 1024;
 
   /**
-   * This limit and the next bound the time that the remote side can make this member spend on a
-   * signature check.
+   * This limit and the next bound the CPU time of a signature check, whose input the remote side
+   * controls.
    */
   private static final int RSA_BITS_MAX = 8192;
 
@@ -59,7 +59,8 @@ final class Signatures {
 
   private Signatures() {}
 
-  /** Rejects the keys for which Go refuses a certificate even if no chain uses it. */
+  /** Rejects keys that Go does not support. Go refuses a certificate with such a key even if the
+   * certificate is not part of any chain. */
   static void checkKeyEncoding(PublicKey key) throws IOException {
     AlgorithmIdentifier type = info(key).getAlgorithm();
     if (Objects.equals(type.getAlgorithm(), X9ObjectIdentifiers.id_ecPublicKey)
@@ -68,7 +69,7 @@ final class Signatures {
     }
   }
 
-  /** Refuses a certificate of the remote side whose key is too expensive to use. */
+  /** Refuses a remote certificate if its key is too expensive to use. */
   static void checkKeySize(ParsedCertificate certificate) throws CertificateException {
     if (certificate.x509().getPublicKey() instanceof RSAPublicKey rsa
         && rsa.getModulus().bitLength() > RSA_BITS_MAX) {
@@ -140,7 +141,7 @@ final class Signatures {
     }
   }
 
-  /** Refuses {@code child} unless it is signed with the key of {@code issuer}. */
+  /** Checks that {@code child} is signed with the key of {@code issuer}. */
   static void verify(ParsedCertificate child, ParsedCertificate issuer)
       throws CertificateException {
     checkKey(issuer);

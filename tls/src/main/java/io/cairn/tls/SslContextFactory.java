@@ -102,7 +102,8 @@ record SslContextFactory(
 
   /** An engine that is ready for its handshake. */
   SSLEngine engine(SessionScope scope, String remoteHost, int remotePort) {
-    // A resumed session would skip the address check, and may come from another address.
+    // Sessions must not be resumed if addresses are checked. A resumed session would skip the
+    // check, and may come from another address.
     boolean checksAddress =
         role != Role.PEER_CONNECTION && port.demandsCertificates() && port.checks().address();
     SSLContext context = checksAddress ? scope.isolated() : scope.shared();
@@ -119,7 +120,8 @@ record SslContextFactory(
       // Members are not affected, because they offer only h2.
       List<String> preferred =
           role == Role.CLIENT_LISTENER ? List.of(HTTP2, HTTP1) : List.of(HTTP1, HTTP2);
-      // An empty result means no ALPN protocol. The JDK's default would refuse such clients.
+      // An empty result continues the handshake without an ALPN protocol. By default, the JDK would
+      // refuse a client that offers no matching protocol.
       engine.setHandshakeApplicationProtocolSelector(
           (_, offered) -> preferred.stream().filter(offered::contains).findFirst().orElse(""));
     }

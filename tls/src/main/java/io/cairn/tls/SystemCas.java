@@ -20,10 +20,12 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CAs of the operating system, found where Go finds them on Linux. They are read once, when the
+ * The CAs of the operating system, from the locations that Go searches on Linux. They are read
+ * once, when the
  * first certificate is verified against them. Thread-safe.
  *
- * <p>The trust store of the Java runtime is used instead if the program has chosen one, or if the
+ * <p>The trust store of the Java runtime is used instead if the program has configured a trust
+ * store, or if the
  * system keeps no CAs in files, as on macOS and Windows.
  */
 final class SystemCas implements TrustedCas {
@@ -46,8 +48,8 @@ final class SystemCas implements TrustedCas {
 
   private final Map<String, String> environment;
 
-  // The loaded CAs, read by handshake threads. Two threads that find it unset both load the same
-  // CAs.
+  // The loaded CAs, read by handshake threads. If two threads race to set this field, both load the
+  // same CAs.
   private volatile @Nullable Loaded loaded;
 
   /** The CAs, and why files were skipped. */
@@ -124,8 +126,8 @@ final class SystemCas implements TrustedCas {
   }
 
   /**
-   * Synchronized across all members in this JVM. The JDK caches its trust store, and while one
-   * thread loads a changed store, it gives other threads the certificates of the previous one.
+   * Synchronized across all members in this JVM. The JDK caches its trust store. While one thread
+   * loads a changed store, other threads would get the certificates of the previous store.
    */
   private static synchronized List<X509Certificate> ofJavaRuntime(List<String> failures) {
     List<X509Certificate> trusted = new ArrayList<>();

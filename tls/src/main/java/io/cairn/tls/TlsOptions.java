@@ -15,7 +15,7 @@ import java.util.Optional;
 public record TlsOptions(Port clients, Port peers, Protocols protocols) {
 
   /**
-   * The settings of one kind of connections.
+   * The settings of one kind of connection.
    *
    * @param listener the certificate for accepted connections
    * @param dialer the certificate for outgoing connections
@@ -58,7 +58,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
     /** Any certificate of a trusted CA is accepted. */
     public static final Checks NONE = new Checks(false, List.of(), List.of(), false, false);
 
-    /** Copies the lists, of which at most one may have entries. */
+    /** Copies the lists. At least one of the two lists must be empty. */
     public Checks {
       commonNames = List.copyOf(commonNames);
       hostNames = List.copyOf(hostNames);
@@ -95,11 +95,11 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
     }
 
     /**
-     * Files that are created if they do not exist, with a self-signed certificate.
+     * A self-signed certificate and its key. The files are generated if they do not exist.
      *
-     * @param folder their directory
+     * @param folder the directory of the files
      * @param hosts the host names and addresses of the certificate
-     * @param days how long it is valid
+     * @param days how long the certificate is valid
      */
     record Generated(Path folder, List<String> hosts, int days) implements Credentials {
       @Override

@@ -82,7 +82,7 @@ final class TlsResolver {
         : orIgnored("no peer URL uses TLS", this::peerPort);
   }
 
-  /** As in etcd, an error in options that are not used does not prevent the start. */
+  /** As in etcd, the member starts even if unused options are invalid. */
   private Port orIgnored(String why, Supplier<Port> port) {
     try {
       return port.get();
@@ -177,8 +177,7 @@ final class TlsResolver {
   }
 
   /**
-   * Checks that the URL schemes in {@code option} are consistent with whether a certificate is
-   * configured.
+   * Checks that the URL schemes in {@code option} match the presence or absence of a certificate.
    */
   private void checkCertificate(String option, String prefix) {
     if (!values.isDeclared(option)) {

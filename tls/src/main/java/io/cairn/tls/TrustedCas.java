@@ -4,7 +4,7 @@ package io.cairn.tls;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** The CAs at which a chain may end. Thread-safe. */
+/** The trust anchors: the CAs at which a certificate chain may end. Thread-safe. */
 interface TrustedCas {
   /** The CAs. The first call may read files. */
   CertificatePool pool();
@@ -15,7 +15,7 @@ interface TrustedCas {
   /** Where an operator adds a CA, for messages. */
   String source();
 
-  /** Exactly these CAs, which come from {@code source}. */
+  /** Trusts only the given CAs, which come from {@code source}. */
   static TrustedCas of(List<X509Certificate> certificates, String source) {
     record Given(CertificatePool pool, List<X509Certificate> advertised, String source)
         implements TrustedCas {}

@@ -4,7 +4,7 @@ package io.cairn.spi.store;
 /**
  * An active alarm.
  *
- * @param memberId the member that it concerns, 0 if unknown
+ * @param memberId the affected member, or 0 if unknown
  * @param kind what is wrong
  */
 public record Alarm(long memberId, Kind kind) {

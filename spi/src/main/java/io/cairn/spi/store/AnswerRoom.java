@@ -9,10 +9,12 @@ import java.util.concurrent.CompletionStage;
  * The memory account of one call's response. All accounts share one bound.
  *
  * <p>The account belongs to the transport, which knows when a response has been sent. The store
- * reserves memory from it for the data that it collects for large responses. All reservations end
+ * reserves memory from the account while collecting the data of a large response. All reservations
+ * end
  * with the call.
  *
- * <p>A read that finds no memory while it collects data releases its reservation and waits in a
+ * <p>If memory runs out while a read collects data, the read releases its reservation. It then
+ * either waits in a
  * queue ({@link #await}), or returns its result in parts ({@link #awaitTurn}, {@link
  * LongRangeResult}). A call that holds memory never waits for more, so there is no deadlock.
  *
@@ -51,8 +53,7 @@ public interface AnswerRoom {
 
   /**
    * Reserves {@code bytes} more without waiting, for data that cannot be read again later, such as
-   * the result of a write. A call that is the only one with a reservation may exceed the shared
-   * bound.
+   * the result of a write. The call may exceed the shared bound if no other call has a reservation.
    *
    * @return false if there is not enough memory, or the call has ended; nothing is reserved then
    */

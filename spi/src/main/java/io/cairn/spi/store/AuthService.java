@@ -21,9 +21,9 @@ public interface AuthService {
   }
 
   /**
-   * Checks that {@code caller} may change a setting of this member that the store does not hold,
-   * such as the log level. Only administrators may do so. The call changes nothing; an audit log
-   * records it.
+   * Checks that {@code caller} may change a local setting, such as the log level, that is kept
+   * outside the store. Only administrators may do so. The call changes nothing, but is recorded in
+   * the audit log if there is one.
    */
   default CompletionStage<AuthResult> authorizeSetting(
       Caller caller, String setting, String value) {

@@ -13,10 +13,10 @@ import java.util.Objects;
  * nothing is copied between the store's memory and a response. Two slices are equal when their
  * bytes are; the order is that of unsigned bytes, as etcd orders keys.
  *
- * <p><b>Ownership.</b> The creator of a slice guarantees that the bytes it covers never change
+ * <p><b>Ownership.</b> The creator of a slice guarantees that the slice's bytes never change
  * again. {@link #array} gives readers the backing array so that they can copy from it in bulk; they
- * must not write to it. A slice keeps its whole backing array alive: copy a small slice of a large
- * array before keeping it for long ({@link #compact}).
+ * must not write to it. A slice keeps its whole backing array alive. To retain a small slice of a
+ * large array, copy the slice with {@link #compact}.
  *
  * <p><b>Threads.</b> Immutable; safe for publication through any happens-before edge.
  */
@@ -35,13 +35,13 @@ public final class Bytes implements Comparable<Bytes> {
     this.length = length;
   }
 
-  /** All of {@code array}, which belongs to the slice from now on. */
+  /** Wraps all of {@code array}. The slice takes ownership of the array. */
   public static Bytes of(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
   }
 
   /**
-   * A part of {@code array}, whose covered bytes must not change from now on.
+   * Wraps a part of {@code array}. The bytes in that part must not change from now on.
    *
    * @throws IndexOutOfBoundsException if the part does not lie within the array
    */
@@ -50,7 +50,7 @@ public final class Bytes implements Comparable<Bytes> {
     return length == 0 ? EMPTY : new Bytes(array, offset, length);
   }
 
-  /** A copy of the remaining bytes of {@code buffer}, whose position is left alone. */
+  /** Copies the remaining bytes of {@code buffer} without changing its position. */
   public static Bytes copyOf(ByteBuffer buffer) {
     byte[] copy = new byte[buffer.remaining()];
     buffer.get(buffer.position(), copy);
@@ -62,7 +62,8 @@ public final class Bytes implements Comparable<Bytes> {
     return of(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The backing array; to be read only, within {@link #offset} and {@link #length}. */
+  /** The backing array. Callers must not modify it, and may read only the part given by {@link
+   * #offset} and {@link #length}. */
   public byte[] array() {
     return array;
   }
@@ -85,7 +86,7 @@ public final class Bytes implements Comparable<Bytes> {
   /**
    * The byte at {@code index}, counted from the start of the slice.
    *
-   * @throws IndexOutOfBoundsException if there is none
+   * @throws IndexOutOfBoundsException if the index is out of range
    */
   public byte byteAt(int index) {
     return array[offset + Objects.checkIndex(index, length)];
@@ -124,7 +125,7 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Copies all bytes into {@code target} from {@code at} on.
+   * Copies all bytes into {@code target} at offset {@code at}.
    *
    * @throws IndexOutOfBoundsException if they do not fit
    */
@@ -165,7 +166,7 @@ public final class Bytes implements Comparable<Bytes> {
     return hash;
   }
 
-  /** Printable ASCII as it is, everything else as {@code \xhh}; at most 64 bytes are shown. */
+  /** Formats at most 64 bytes. Bytes other than printable ASCII are escaped as {@code \xhh}. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token the token that came with the request, without a leading {@code Bearer }, or null
  * @param certificateName the common name of the verified client certificate, or null
- * @param requireLeader whether the request is to fail while this member knows no leader
- * @param viaGateway whether it came through the JSON gateway, which presents no certificate
- * @param call reports when the call has ended, so that its work can be cancelled, and accounts for
- *     the memory of its response
+ * @param requireLeader whether the request must fail if this member has no known leader
+ * @param viaGateway whether the request came through the JSON gateway, which presents no
+ * certificate
+ * @param call the call that carries the request. It signals its end, so that work can be cancelled.
+ * It also accounts for the memory of the response
  */
 public record Caller(
     @Nullable String token,
@@ -49,8 +50,8 @@ public record Caller(
     boolean ended();
 
     /**
-     * Runs {@code action} once when the call has ended for whatever reason, at once if it already
-     * has. The action must be short; it runs on any thread.
+     * Runs {@code action} exactly once, when the call ends for any reason. If the call has already
+     * ended, the action runs immediately. The action must be short; it runs on any thread.
      */
     void onEnd(Runnable action);
 
@@ -58,7 +59,7 @@ public record Caller(
     AnswerRoom room();
 
     /**
-     * The account to which the store charges the memory that it holds for the caller, such as
+     * The account that is charged for the store's memory use on behalf of the caller, such as for
      * watchers.
      */
     default MemoryAccount memory() {
@@ -89,7 +90,7 @@ public record Caller(
 
   /**
    * The process itself, which needs no credentials and bypasses access control. It is recognized by
-   * object identity, so that no external caller can pass for it.
+   * object identity, so that no external caller can impersonate it.
    */
   public static final Caller LOCAL = new Caller(null, null, false, false, Call.ENDLESS);
 }

@@ -4,7 +4,7 @@ package io.cairn.spi.store;
 /**
  * A comparison of a transaction.
  *
- * @param result the relation between the stored value and the operand that must hold
+ * @param result the required relation between the stored value and the operand
  * @param target what is compared
  * @param range the keys, each of which must satisfy the comparison
  * @param operand the operand as the client sent it; ignored if its type does not match the target
@@ -69,7 +69,7 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
         : 0;
   }
 
-  /** The operand as bytes, empty unless one was set. */
+  /** The operand as bytes; empty if the client did not set a bytes operand. */
   public Bytes bytes() {
     return operand instanceof Operand.Value(Bytes value) ? value : Bytes.EMPTY;
   }

@@ -8,7 +8,7 @@ package io.cairn.spi.store;
  * 0x5a}, varint length, and an {@code mvccpb.Event} with its fields ascending (1 type, left out for
  * a put; 2 key-value; 3 previous key-value). Rule V4: a <em>run</em> is a slice of any number of
  * events, one after another. A transport that speaks protobuf copies runs into its response as they
- * are; one that does not walks over them with {@link #forEach}.
+ * are; other transports iterate over the events with {@link #forEach}.
  *
  * <p>Rule V5: the key-value of a deletion has the key and the modification revision only.
  */

@@ -18,7 +18,8 @@ package io.cairn.spi.store;
  */
 public record KeyRange(Bytes key, Bytes end) {
 
-  /** One zero byte: the range end that means "to the last key", and the smallest key. */
+  /** One zero byte. As a key, it is the smallest key. As a range end, it means "to the last key".
+   */
   public static final Bytes ZERO = Bytes.of(new byte[] {0});
 
   /** All possible keys. */
@@ -46,7 +47,7 @@ public record KeyRange(Bytes key, Bytes end) {
     return new KeyRange(prefix.isEmpty() ? ZERO : prefix, ZERO);
   }
 
-  /** Whether the range is one key, present or not. */
+  /** Whether the range selects a single key. That key need not exist. */
   public boolean isSingle() {
     return end.isEmpty();
   }

@@ -11,7 +11,7 @@ package io.cairn.spi.store;
  * every member and engine, which {@code HashKV} relies on.
  *
  * <p><b>Failure.</b> Reading throws {@link IllegalArgumentException} when the bytes are not such an
- * encoding; unknown fields are refused, since nothing but this class writes stored records.
+ * encoding; unknown fields are refused, since only this class writes stored records.
  */
 public final class KeyValueFormat {
 

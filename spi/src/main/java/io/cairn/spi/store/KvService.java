@@ -46,7 +46,8 @@ public interface KvService {
 
   /**
    * The maximum total number of comparisons and operations in a transaction, including nested ones.
-   * Each takes two bytes on the wire and more than a hundred in memory, so a transport stops
+   * Each element takes two bytes on the wire and more than a hundred in memory, so a transport
+   * stops
    * decoding at this number and responds with {@link Reason.TooManyOperations}.
    */
   default int txnElementsMax() {

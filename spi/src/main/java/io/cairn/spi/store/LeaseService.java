@@ -54,10 +54,12 @@ public interface LeaseService {
   CompletionStage<KeptAlive> keepAlive(Caller caller, long id);
 
   /**
-   * Opens a stream of renewals. A caller that requires a leader is refused if there is none. Later
+   * Opens a stream of renewals. A caller that requires a leader is refused if there is no leader.
+   * Later
    * renewals wait for a leader. The stream is closed only after a long time without a leader.
    *
-   * @param end called, on any thread, at least once, with the reason when the stream must end
+   * @param end a callback that receives the reason when the stream must close. It is called at
+   * least once, on any thread
    * @throws StoreException if the caller requires a leader and there is none, or the member is a
    *     learner
    */

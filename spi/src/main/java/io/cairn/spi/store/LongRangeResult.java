@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The key-values of a range that does not fit into the memory for responses. Their total size is
- * known, so that the transport can send the length of the message first; the key-values are read
- * while it is sent.
+ * known, so that the transport can send the length of the message first. The key-values are read
+ * while the message is being sent.
  *
  * <p><b>Threads.</b> One at a time; the next part is requested after the previous one has arrived.
  */
@@ -18,14 +18,15 @@ public non-sealed interface LongRangeResult extends RangeAnswer, AutoCloseable {
   int PART_BYTES = 1 << 20;
 
   /**
-   * The total size of the key-values as a repeated protobuf field, in which a one-byte tag and a
-   * varint length precede each.
+   * The total size of the key-values as a repeated protobuf field. It includes a one-byte tag and a
+   * varint length for each key-value.
    */
   long fieldBytes();
 
   /**
-   * Returns the next part, which has at least one key-value. Call it until {@link #fieldBytes} have
-   * arrived. It fails like a range request, in particular if a compaction removes the revision
+   * Returns the next part, which has at least one key-value. Call this method until the parts add
+   * up to {@link #fieldBytes}. The stage fails for the same reasons as a range request, in
+   * particular if a compaction removes the revision
    * meanwhile.
    */
   CompletionStage<List<Bytes>> next();

@@ -15,7 +15,7 @@ public interface MaintenanceService {
    * The status of a member.
    *
    * @param dbSize bytes that the engine has allocated from the file system
-   * @param dbSizeInUse the part of them that is in use
+   * @param dbSizeInUse the allocated bytes that are in use
    * @param dbSizeQuota the quota in effect
    * @param leader the leader's id, 0 if none is known
    * @param raftIndex the committed index
@@ -77,7 +77,8 @@ public interface MaintenanceService {
   /** Hashes this member's database. */
   CompletionStage<Hash> hash(Caller caller);
 
-  /** Hashes this member's history of keys up to {@code revision}, 0 for the current one. */
+  /** Hashes this member's key history up to {@code revision}. A value of 0 means the current
+   * revision. */
   CompletionStage<KvHash> hashKv(Caller caller, long revision);
 
   /** Opens a backup of this member. */

@@ -9,7 +9,8 @@ import java.util.List;
  * @param header the header
  * @param kvs the key-values, encoded (V1), in the requested order
  * @param more whether the limit truncated the result
- * @param count the number of keys in the range at that revision, before limit and filters
+ * @param count the number of keys in the range at the revision read, before the limit and filters
+ * are applied
  */
 public record RangeResult(ResponseHeader header, List<Bytes> kvs, boolean more, long count)
     implements OperationResult, RangeAnswer {}

@@ -14,14 +14,15 @@ public interface RangeStream extends AutoCloseable {
   /**
    * One part.
    *
-   * @param result its key-values; header, more and count are set in the last part only
-   * @param last whether nothing follows
+   * @param result its key-values; the fields {@code header}, {@code more} and {@code count} are set
+   * in the last part only
+   * @param last whether this is the last part
    */
   record Part(RangeResult result, boolean last) {}
 
   /**
-   * The next part; fails like a range request, in particular if a compaction removes the revision
-   * meanwhile.
+   * Returns the next part. The stage fails for the same reasons as a range request, in particular
+   * if a compaction removes the revision meanwhile.
    */
   CompletionStage<Part> next();
 

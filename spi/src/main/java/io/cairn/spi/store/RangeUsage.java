@@ -22,7 +22,8 @@ public record RangeUsage(long keys, List<SizedKey> sample, List<Bytes> recentWri
    * A request for the usage of a range. The store may examine less than the request allows.
    *
    * @param sampleKeysMax the maximum size of the sample
-   * @param writesMax how many of the store's latest writes, to any key, are examined at most
+   * @param writesMax the maximum number of recent writes to examine, including writes outside the
+   * range
    */
   public record Request(KeyRange range, int sampleKeysMax, int writesMax) {}
 

@@ -24,7 +24,7 @@ public sealed interface Reason {
   /** A transaction has too many comparisons or operations. */
   record TooManyOperations() implements Reason {}
 
-  /** A transaction puts a key twice, or puts a key that it deletes. */
+  /** A transaction puts a key twice, or both puts and deletes the same key. */
   record DuplicateKey() implements Reason {}
 
   /** A sort order or target is not known. */
@@ -57,7 +57,7 @@ public sealed interface Reason {
   /** A range stream does not support filters. */
   record StreamCannotFilter() implements Reason {}
 
-  /** The caller's connection may not hold more memory. The request was not executed. */
+  /** The caller's connection has reached its memory limit. The request was not executed. */
   record ClientMemoryExhausted() implements Reason {}
 
   /** There is not enough memory for the response. */
@@ -125,7 +125,7 @@ public sealed interface Reason {
 
   /**
    * The request has a password, but the user has none. Cairn's own authenticator reports {@link
-   * AuthenticationFailed} instead, which does not reveal that the user exists.
+   * AuthenticationFailed} instead, to avoid revealing that the user exists.
    */
   record PasswordGivenForNoPasswordUser() implements Reason {}
 

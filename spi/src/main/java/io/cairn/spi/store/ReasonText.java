@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.store;
 
-/** The messages of refusals for Java programs. Each protocol has its own table of messages. */
+/** The error messages that Java callers get for refused requests. Each protocol has its own table
+ * of messages. */
 final class ReasonText {
   private ReasonText() {}
 
-  /** A sentence, followed by the name and the details of the reason in parentheses. */
+  /** Describes {@code reason} in a sentence, followed by the reason's name and details in
+   * parentheses. */
   static String of(Reason reason) {
     String name = reason.toString();
     return sentence(reason)

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A message of a watch stream. */
 public sealed interface WatchMessage {
   /**
-   * The id in messages about a watcher that was not created, and about progress of the whole
+   * The watch id in messages that belong to no watcher: a failed creation, or progress of the whole
    * stream.
    */
   long NO_ID = -1;
@@ -32,8 +32,8 @@ public sealed interface WatchMessage {
   /**
    * The watcher was cancelled.
    *
-   * @param compactRevision the compact revision if a compaction removed revisions that it still
-   *     needed, else 0
+   * @param compactRevision the compact revision if a compaction removed revisions that the watcher
+   * still needed; otherwise 0
    * @param reason the reason, unless a compaction or the client cancelled the watcher
    */
   record Canceled(

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The watchers of one client stream, pulled by the transport at the client's pace.
  *
- * <p>The transport calls {@link #next} and sends the messages while the client reads, and stops
- * when {@code next} returns null, until the store wakes it. The store buffers no encoded messages:
+ * <p>The transport calls {@link #next} and sends the messages as long as the client reads them.
+ * When {@code next} returns null, the transport pauses until the store wakes it. The store buffers
+ * no encoded messages:
  * a slow client costs a bounded number of revision numbers per watcher.
  *
  * <p><b>Threads.</b> One at a time. <b>Blocking.</b> Never: the store reads from the engine on a
@@ -19,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 public interface WatchStream extends AutoCloseable {
-  /** Adds a watcher; the result comes as a message, in the order of the requests. */
+  /** Adds a watcher. The result is delivered as a message, and results arrive in request order. */
   void create(WatchRequest request);
 
-  /** Cancels a watcher, which is confirmed by its last message. Unknown ids are ignored. */
+  /** Cancels a watcher. The watcher's last message confirms the cancellation. Unknown ids are
+   * ignored. */
   void cancel(long watchId);
 
   /** Requests a progress message for the whole stream, as etcd's manual progress requests do. */
@@ -36,11 +38,13 @@ public interface WatchStream extends AutoCloseable {
   @Nullable WatchMessage next();
 
   /**
-   * Reads the events of the last message from {@link #next} again. A transport that is short of
-   * memory drops the events while a slow client has received only part of the message. It does not
+   * Rereads the events of the last message that {@link #next} returned. Under memory pressure, a
+   * transport drops these events before a slow client has received all of them. The transport does
+   * not
    * call {@link #next} until the client has received the whole message.
    *
-   * @return a stage that completes on any thread with the same events, or fails if they are no
+   * @return a stage that completes on any thread with the same events. The stage fails if the
+   * events are no
    *     longer available or the store cannot read them again. After a failure, the transport ends
    *     the stream with an error that makes clients resume their watches
    */

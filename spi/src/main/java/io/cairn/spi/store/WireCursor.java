@@ -59,7 +59,8 @@ public final class WireCursor {
     throw malformed("a varint is longer than ten bytes");
   }
 
-  /** Narrows a number of this message, and reports the message as malformed if it does not fit. */
+  /** Converts a number from this message to an {@code int}. The message is reported as malformed if
+   * the number does not fit. */
   public int toInt(long number) {
     if (number != (int) number) {
       throw malformed("a number is out of range");

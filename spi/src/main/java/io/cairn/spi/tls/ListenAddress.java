@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param address the address; port 0 for any. For a Unix socket, it is an unresolved address that
  *     names the file
  * @param security which connections are accepted
- * @param socket the file of a Unix socket, which is listened on in place of {@code address}
+ * @param socket the Unix socket file to listen on instead of {@code address}
  */
 public record ListenAddress(InetSocketAddress address, Security security, Optional<Path> socket) {
   /** Which connections an address accepts. */
@@ -20,7 +20,7 @@ public record ListenAddress(InetSocketAddress address, Security security, Option
     PLAIN,
     /** TLS only. */
     TLS,
-    /** Both; the first byte of a connection tells them apart. */
+    /** Both TLS and plain text. The first byte of a connection shows which one the client uses. */
     BOTH;
 
     /** Whether TLS connections are accepted. */

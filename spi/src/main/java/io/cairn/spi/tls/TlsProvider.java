@@ -80,8 +80,8 @@ public interface TlsProvider {
   /**
    * A context for connections to a service outside the cluster, from PEM files.
    *
-   * @throws IOException naming the file that cannot be used, or if this provider reads no files,
-   *     which is the default
+   * @throws IOException naming the file that cannot be used. A provider that does not read files
+   * always throws, as the default implementation does
    */
   default SSLContext clientContext(ClientFiles files) throws IOException {
     throw new IOException("this server has no TLS plugin that reads PEM files");
@@ -92,7 +92,7 @@ public interface TlsProvider {
    *
    * @param certificate the client certificate, if there is one
    * @param key the key of that certificate
-   * @param caFile the trusted CAs; without it, those of the system
+   * @param caFile the trusted CAs; if absent, the system's CAs are trusted
    * @param skipsVerification whether any server certificate is accepted
    */
   record ClientFiles(
@@ -106,6 +106,6 @@ public interface TlsProvider {
     return false;
   }
 
-  /** Starts a check for renewed certificates, keys and CAs (K7), and does not wait for it. */
+  /** Starts a check for renewed certificates, keys and CAs (K7), without waiting for the result. */
   void refresh();
 }

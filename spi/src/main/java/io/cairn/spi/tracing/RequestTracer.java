@@ -45,9 +45,9 @@ public interface RequestTracer {
   boolean isOn();
 
   /**
-   * Starts the span of a client's call, unless the call is not sampled.
+   * Starts the span of a client's call, if the call is sampled.
    *
-   * @param method its full name, such as {@code etcdserverpb.KV/Put}
+   * @param method the full method name, such as {@code etcdserverpb.KV/Put}
    * @param headers finds the value of a header by its name in lower case
    * @return null if the call is not sampled
    */

@@ -9,7 +9,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * A transport that responds to health probes and metrics scrapes while the member starts. It starts
+ * A transport that responds to health probes and metrics scrapes while the member starts. The
+ * transport starts
  * in two steps.
  */
 @ThreadSafe

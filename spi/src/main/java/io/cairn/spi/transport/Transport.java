@@ -29,12 +29,12 @@ public interface Transport {
       StoreService store, List<InetSocketAddress> addresses, TransportOptions options)
       throws IOException;
 
-  /** The error text that this transport sends for a refusal. The audit log records it. */
+  /** The error text that this transport sends for a refusal. The audit log records this text. */
   default String errorText(StoreException refusal) {
     return refusal.reason().getClass().getSimpleName();
   }
 
-  /** Accepts no new calls and waits for running ones, at most {@code timeoutMillis} (T3). */
+  /** Stops accepting calls, and waits up to {@code timeoutMillis} for the calls in flight (T3). */
   void drain(long timeoutMillis);
 
   /**

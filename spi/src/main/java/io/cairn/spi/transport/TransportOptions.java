@@ -10,8 +10,8 @@ package io.cairn.spi.transport;
  * @param keepAliveMinMillis the shortest allowed interval between pings of a client
  * @param keepAliveIntervalMillis the idle time after which the server pings, 0 for never
  * @param keepAliveTimeoutMillis how long the server waits for the response to a ping
- * @param connectionsMax the maximum number of client connections, at least one; the process has no
- *     file descriptors for more. Further connections are accepted when others have closed
+ * @param connectionsMax the maximum number of client connections, at least one. The limit reflects
+ * the available file descriptors. Further connections are accepted when others have closed
  * @param measuresDurations whether the transport measures how long calls take, which costs more
  *     than counting them
  */
@@ -56,7 +56,7 @@ public record TransportOptions(
         false);
   }
 
-  /** Limits without a bound on connections, for a transport that does not measure durations. */
+  /** Creates options with no connection limit and with duration measurement disabled. */
   public TransportOptions(
       int requestBytesMax,
       long concurrentStreamsMax,

@@ -14,8 +14,8 @@ final class ArchiveCommands {
   /**
    * The parent command.
    *
-   * @param arguments the command line. Any options of archive plugins in it are declared here and
-   *     checked by the plugins later, so that other commands need not load any plugin
+   * @param arguments the command line. This method declares any archive plugin options found there,
+   * and the plugins validate them later. This way, other commands need not load any plugin
    */
   static CommandSpec specification(
       BackendSource backends,

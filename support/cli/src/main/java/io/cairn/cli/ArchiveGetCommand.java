@@ -52,7 +52,7 @@ final class ArchiveGetCommand implements Cairnutl.Command {
     return get;
   }
 
-  /** A switch that does not take the next argument, which may be the key. */
+  /** A boolean flag that never consumes the next argument, because that argument may be the key. */
   private static OptionSpec toggle(String name, String description) {
     return OptionSpec.builder(name).type(boolean.class).description(description).build();
   }

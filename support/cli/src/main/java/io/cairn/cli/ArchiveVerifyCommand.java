@@ -78,7 +78,8 @@ final class ArchiveVerifyCommand implements Cairnutl.Command {
   }
 
   /**
-   * Records the verification. A failure to record it is only a warning, because the command may run
+   * Records the verification. If recording fails, this logs only a warning, because the command may
+   * run
    * with read-only credentials.
    */
   private static void record(Timeline timeline, Point point, EventLog log) {

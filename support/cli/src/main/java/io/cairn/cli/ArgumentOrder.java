@@ -9,12 +9,13 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Moves the names of commands to the front of the arguments. etcdutl accepts a command's flags even
- * before its name, but picocli accepts them only after it.
+ * before the command name, but picocli accepts them only after the name.
  */
 final class ArgumentOrder {
   private ArgumentOrder() {}
 
-  /** The names of commands below {@code root}, followed by all other arguments in their order. */
+  /** Returns the names of the subcommands of {@code root} first, then all other arguments in their
+   * original order. */
   static List<String> commandsFirst(CommandSpec root, List<String> arguments) {
     List<String> ordered = new ArrayList<>(arguments);
     CommandSpec group = root;

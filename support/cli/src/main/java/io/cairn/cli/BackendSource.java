@@ -17,15 +17,15 @@ public interface BackendSource {
    * Creates the backend with that name, or the default one if the name is empty.
    *
    * @param pluginsDir the directory of drop-in jars; if empty, the server's default
-   * @throws ToolException if there is no such backend, with the available names, or if a drop-in is
-   *     invalid
+   * @throws ToolException if there is no such backend, or if a drop-in is invalid. For an unknown
+   * backend, the message lists the available names
    */
   StorageBackend require(String name, Optional<Path> pluginsDir) throws ToolException;
 
   /**
    * An installed plugin.
    *
-   * @param isDefault whether the server chooses it if no option names another one
+   * @param isDefault whether the server uses this plugin by default
    */
   record Listed(PluginRegistry.Entry entry, List<Option> options, boolean isDefault) {}
 

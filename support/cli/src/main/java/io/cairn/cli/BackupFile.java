@@ -38,7 +38,7 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
     }
   }
 
-  /** Passes the length of each later read to {@code listener}, in place of an earlier listener. */
+  /** Passes the length of each later read to {@code listener}. Any earlier listener is replaced. */
   void onRead(LongConsumer listener) {
     reads = listener;
   }

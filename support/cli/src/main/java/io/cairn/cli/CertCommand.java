@@ -21,7 +21,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * {@code cairnutl cert}: creates a CA, and certificates for members and clients. The CA is kept, so
- * the same command renews the certificates.
+ * running the command again renews the certificates.
  */
 final class CertCommand implements Cairnutl.Command {
   private static final String DIR = "--dir";

@@ -37,7 +37,8 @@ public interface ClusterFounding {
   /**
    * The founding members that a server derives from these options.
    *
-   * @throws ToolException if the options contradict each other, with the server's message
+   * @throws ToolException if the options contradict each other. The message is the same as the
+   * server's
    */
   Founders decide(Origin origin) throws ToolException;
 
@@ -50,10 +51,11 @@ public interface ClusterFounding {
   void placeLog(Path dataDir, Disk disk, Path directory) throws ToolException;
 
   /**
-   * Creates the log of a member whose engine is at {@code point}. Durable when this returns.
+   * Creates the log of a member whose engine is at {@code point}. The log is durable when this
+   * returns.
    *
    * @param disk the data directory
-   * @throws ToolException if it cannot be written
+   * @throws ToolException if the log cannot be written
    */
   void beginLog(Disk disk, MemberIdentity self, AppliedPoint point, EventLog log)
       throws ToolException;

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl completion}: prints a script with which a shell completes commands. */
+/** {@code cairnutl completion}: prints a shell completion script. */
 final class CompletionCommand implements Cairnutl.Command {
   /** The script is written for bash. Under zsh it loads zsh's support for bash completion. */
   private static final List<String> SHELLS = List.of("bash", "zsh");

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Writes events as etcd's tools do for a terminal: time, level, message and fields, with tabs. */
+/** Writes events in the console format of etcd's tools: time, level, message and fields, separated
+ * by tabs. */
 record ConsoleLog(PrintStream out) implements EventLog {
   @Override
   public boolean writes(Level level) {

@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The examples at the end of the help. A command shows its own and those of its subcommands. */
+/** The examples at the end of the help. A command shows its own examples and those of its
+ * subcommands. */
 final class Examples {
   /** The arguments are separated by single spaces. */
   record Example(String purpose, String arguments) {}
@@ -40,7 +41,8 @@ final class Examples {
             .flatMap(example -> Stream.of("  # " + example.purpose(), "  " + line(example)))
             .toArray(String[]::new);
     if (lines.length > 0) {
-      // A custom section is printed as it is, whereas picocli would wrap the lines of a footer.
+      // Use a custom section, which picocli prints verbatim. The lines of a footer would be
+      // wrapped.
       command
           .getHelpSectionMap()
           .put(

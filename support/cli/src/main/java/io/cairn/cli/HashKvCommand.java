@@ -17,8 +17,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * {@code cairnutl hashkv}: prints the hash of a backup's history, which {@code etcdctl endpoint
- * hashkv} prints for a member with the same content.
+ * {@code cairnutl hashkv}: prints the hash of a backup's history. {@code etcdctl endpoint hashkv}
+ * prints the same hash for a member with the same content.
  */
 final class HashKvCommand implements Cairnutl.Command {
   private static final String REVISION = "--rev";

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * How long a command waits for a stopping member to release the data directory.
  *
- * @param nanos 0 to wait indefinitely
+ * @param nanos the timeout, or 0 to wait indefinitely
  * @param err receives a message that the command is waiting
  */
 record LockTimeout(long nanos, PrintStream err) {
@@ -21,7 +21,7 @@ record LockTimeout(long nanos, PrintStream err) {
   /**
    * Locks {@code directory}.
    *
-   * @throws StorageException.InUse if another process holds it until the timeout
+   * @throws StorageException.InUse if another process still holds the lock when the timeout expires
    */
   DirectoryLock acquire(Path directory) {
     long begun = System.nanoTime();

@@ -14,7 +14,8 @@ import picocli.CommandLine.ParseResult;
 /**
  * {@code cairnutl migrate}: changes the backend of a stopped member.
  *
- * <p>In etcdutl, this command changes the version of etcd's storage. Those flags are recognized: a
+ * <p>In etcdutl, this command changes the version of etcd's storage. Cairn recognizes etcdutl's
+ * flags: a
  * request for the current version succeeds, and others are refused with an explanation.
  */
 final class MigrateCommand implements Cairnutl.Command {

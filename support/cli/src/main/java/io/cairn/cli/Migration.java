@@ -92,7 +92,7 @@ final class Migration {
         copied = EngineCopy.copy(present, next, (rows, _) -> copying.at(rows));
       }
       copying.end();
-      // The engine is reopened to compare the content that the next start will find.
+      // Reopen the engine, so that the comparison sees what the member will see at its next start.
       ProgressLine.Step comparing = progress.rows("comparing", total);
       try (StorageEngine next = member.open(target, directory)) {
         var _ = EngineCopy.compare(present, next, (rows, _) -> comparing.at(rows));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The archive that the options of a command name, and the snapshot in it that they select. */
+/** The archive and the snapshot that a command's options select. */
 final class OpenArchive implements AutoCloseable {
   /** The options with this prefix belong to the server or to its archive plugins. */
   static final String SERVER_PREFIX = "--archive-";
@@ -68,7 +68,8 @@ final class OpenArchive implements AutoCloseable {
   private final ExecutorService downloads =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("cairn-download").daemon().factory());
 
-  // The step that the reader's progress belongs to. It begins when the reader reports its total.
+  // The step under which the reader's progress is shown. The step begins when the reader reports
+  // its total.
   private String stepName = "";
   private ProgressLine.@Nullable Step step;
 
@@ -172,7 +173,7 @@ final class OpenArchive implements AutoCloseable {
   /**
    * A selected snapshot.
    *
-   * @param option selects the same snapshot in a later call
+   * @param option the command-line option that selects the same snapshot again
    */
   record Selection(Point point, String option) {}
 

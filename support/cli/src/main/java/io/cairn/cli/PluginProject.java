@@ -56,8 +56,8 @@ final class PluginProject {
   }
 
   /**
-   * Replaces the example's name in the package, in class names, in strings that begin with it, and
-   * after an option in comments.
+   * Replaces the example's name in the package, in class names, in strings that begin with the
+   * name, and in command-line options that comments mention.
    */
   private static String rename(String text, String kind, String name) {
     Example old = Objects.requireNonNull(EXAMPLES.get(kind));

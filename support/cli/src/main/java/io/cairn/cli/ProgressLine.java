@@ -29,7 +29,7 @@ final class ProgressLine {
     this.dueNanos = time.nanos() + SECOND_NANOS;
   }
 
-  /** Reports the rows that have been counted before the first step, if that takes long. */
+  /** Reports the row count so far, if counting the rows before the first step takes a long time. */
   void counted(long rows) {
     if (isDue()) {
       out.println("counting: " + rows + " rows so far");

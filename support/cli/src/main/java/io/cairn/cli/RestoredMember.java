@@ -33,7 +33,8 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * The data directory that a restore creates for a member of a new cluster. After a crash, the
- * server refuses the incomplete directory ({@link NewDirectory}); after any other failure, it is
+ * server refuses the incomplete directory ({@link NewDirectory}). After any other failure, the
+ * directory is
  * removed.
  */
 final class RestoredMember {
@@ -161,7 +162,8 @@ final class RestoredMember {
     }
   }
 
-  /** Refuses a directory that is not empty, because a failed restore would delete its contents. */
+  /** Requires an existing directory to be empty, because a failed restore would delete its
+   * contents. */
   private static void refuseContent(String option, Path directory) throws ToolException {
     if (!Files.exists(directory)) {
       return;
@@ -233,7 +235,8 @@ final class RestoredMember {
     return content;
   }
 
-  /** Adds the directory to the error, because the log reports only the cause. */
+  /** Creates the log. On failure, this adds the directory to the error message, because the log
+   * reports only the cause. */
   private void beginLog(MemberIdentity identity, AppliedPoint point) throws ToolException {
     try {
       founding.beginLog(disk, identity, point, log);
@@ -268,7 +271,7 @@ final class RestoredMember {
     try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
       content = filling.fill(engine);
     }
-    // The engine is opened again to compare the content that the first start will find.
+    // Reopen the engine, so that the comparison sees what the member will see at its first start.
     try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
       compare(engine, content, folder, progress);
     }

@@ -11,11 +11,11 @@ import java.util.stream.IntStream;
 /** The output formats of etcdutl. */
 final class ResultFormat {
   /**
-   * A result, whose names differ between the formats.
+   * The result of a command. Its field names depend on the output format.
    *
-   * @param columns cells under their headers, for {@code simple} and {@code table}
-   * @param json numbers and strings
-   * @param fields numbers and strings
+   * @param columns the cells by column header, for {@code simple} and {@code table}
+   * @param json the numbers and strings for the {@code json} format
+   * @param fields the numbers and strings for the {@code fields} format
    */
   record Result(
       SequencedMap<String, String> columns,

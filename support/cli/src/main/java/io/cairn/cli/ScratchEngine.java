@@ -26,7 +26,8 @@ import picocli.CommandLine.ParseResult;
 final class ScratchEngine implements AutoCloseable {
   private static final String DIRECTORY = "--scratch-dir";
 
-  /** A placeholder member, because a backup file must name at least one. A restore replaces it. */
+  /** A placeholder member, because a backup file must name at least one. A restore replaces the
+   * placeholder. */
   private static final List<ConfigurationChange> FOUNDERS =
       List.of(
           MemberChange.ofInitialMember(1, "default", List.of("http://localhost:2380")).encode());
@@ -35,12 +36,12 @@ final class ScratchEngine implements AutoCloseable {
   private final StorageBackend backend;
   private final EventLog log;
 
-  /** Removes the data, which is not encrypted, if the process is interrupted. */
+  /** Removes the unencrypted data if the process is interrupted. */
   private final Thread cleanup = new Thread(this::remove);
 
   private @Nullable StorageEngine engine;
 
-  /** Creates the directory, so that a problem with it shows before the archive is read. */
+  /** Creates the directory early, so that a failure is reported before the archive is read. */
   ScratchEngine(ParseResult arguments, BackendSource backends, Path defaultParent, EventLog log)
       throws IOException, ToolException {
     this.backend =

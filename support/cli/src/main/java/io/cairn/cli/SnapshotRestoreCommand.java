@@ -131,7 +131,7 @@ final class SnapshotRestoreCommand implements Cairnutl.Command {
     T run() throws IOException;
   }
 
-  /** Logs the parts of a backup that are not restored, or need the operator's attention. */
+  /** Logs the parts of a backup that are not restored or that need the operator's attention. */
   private static void judge(Backup backup, EventLog log) {
     if (!backup.unknownBuckets().isEmpty()) {
       log.warn(

@@ -45,7 +45,8 @@ final class StoppedMember {
   /** Does {@code work} while no member can open the directory. */
   <R> R locked(Work<R> work) throws ToolException {
     try {
-      // Check before locking, which would create a file in a directory that is not Cairn's.
+      // Check the identity first. Locking creates a file, which must happen only in a Cairn data
+      // directory.
       var _ = identity();
       try (DirectoryLock _ = timeout.acquire(disk.resolve(MemberDirectory.MEMBER))) {
         return work.run();

@@ -38,12 +38,12 @@ final class Templates {
     }
   }
 
-  /** Returns the paths of the files below a directory, relative to it. */
+  /** Returns the paths of the files below a directory, relative to that directory. */
   static List<String> list(String directory) throws IOException {
     URL url = find(directory);
     if (url.openConnection() instanceof JarURLConnection connection) {
       String prefix = ROOT + directory + "/";
-      // The class loader shares this jar, so it stays open.
+      // Leave the jar open, because the class loader also uses it.
       return connection.getJarFile().stream()
           .filter(entry -> !entry.isDirectory() && entry.getName().startsWith(prefix))
           .map(JarEntry::getName)

@@ -6,7 +6,7 @@ import java.io.PrintStream;
 /**
  * The output streams of a tool.
  *
- * @param out results
- * @param err everything else
+ * @param out the stream for results
+ * @param err the stream for all other output
  */
 public record Terminal(PrintStream out, PrintStream err) {}

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses a time as people type it. It refuses a string that could mean more than one instant. */
+/** Parses a time in human-readable form. A string that could mean more than one instant is refused.
+ */
 final class TimeArgument {
   private static final String FORMS =
       "write it like '2026-12-26 14:05', '2026-12-26 14:05:30 +01:00' or '10m ago'";
@@ -30,8 +31,9 @@ final class TimeArgument {
   /**
    * Parses {@code given}.
    *
-   * @param zone applies if the text names none
-   * @throws IllegalArgumentException with the reason, also if the time is after {@code now}
+   * @param zone the time zone to use if the string does not specify one
+   * @throws IllegalArgumentException if the time is invalid or after {@code now}. The message gives
+   * the reason
    */
   static Instant parse(String given, Instant now, ZoneId zone) {
     String text = given.replaceAll("[\\s\\p{Z}]+", " ").strip();

@@ -26,7 +26,8 @@ public final class ToolException extends Exception {
     this.exitCode = exitCode;
   }
 
-  /** Creates an exception with a cause, which supplies the text if {@code message} is null. */
+  /** Creates an exception with a cause. If {@code message} is null, the message is taken from the
+   * cause. */
   public ToolException(@Nullable String message, Throwable cause) {
     super(message == null ? cause.toString() : message, cause);
     this.exitCode = GENERAL;

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The command-line tools. {@code cairnutl} works on the files of a stopped member and on backups,
- * and never on the network.
+ * The command-line tools. {@code cairnutl} works on the files of a stopped member and on backups.
+ * It never connects to a running member.
  *
- * <p>It does not depend on any backend or consensus engine: the distribution provides them ({@link
+ * <p>This package does not depend on any backend or consensus engine. The distribution provides
+ * them ({@link
  * io.cairn.cli.BackendSource}, {@link io.cairn.cli.ClusterFounding}), so its tool supports exactly
  * what its server supports. Start reading at {@link io.cairn.cli.Cairnutl}.
  */

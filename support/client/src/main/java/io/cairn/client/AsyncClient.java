@@ -12,8 +12,8 @@ import java.util.function.Function;
 /**
  * The operations of a {@link CairnClient} as futures.
  *
- * <p>Each operation runs on a new virtual thread, which also runs the actions that depend on its
- * future, so these may block. Operations that are in flight together may execute in any order.
+ * <p>Each operation runs on a new virtual thread. The future's dependent actions run on the same
+ * thread and may block. Concurrent operations may execute in any order.
  * Cancelling a future interrupts its operation.
  */
 @ThreadSafe
@@ -65,8 +65,8 @@ public final class AsyncClient {
   }
 
   /**
-   * Runs any blocking operation. If the future is cancelled or times out first, a result that is
-   * {@link AutoCloseable}, such as a lock, is closed.
+   * Runs any blocking operation. If the future is cancelled or times out first, the result is
+   * closed if it is {@link AutoCloseable}, as a lock is.
    */
   public <T> CompletableFuture<T> call(Function<CairnClient, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();

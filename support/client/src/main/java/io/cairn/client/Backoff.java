@@ -14,7 +14,7 @@ final class Backoff {
 
   private Backoff() {}
 
-  /** The pause after the failed {@code attempt}, which counts from 0. */
+  /** The backoff delay after {@code attempt} has failed. Attempts are numbered from 0. */
   static long nanos(int attempt) {
     return ThreadLocalRandom.current()
         .nextLong(FIRST_NANOS << Math.clamp(attempt, 0, DOUBLINGS_MAX));

@@ -11,7 +11,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A call whose tasks run on the thread that waits for its result. That thread also ends the call.
+ * A call whose tasks run on the thread that waits for the call's result. That thread also ends the
+ * call.
  */
 @ThreadSafe
 final class BlockingCall implements Caller.Call, AutoCloseable {
@@ -19,7 +20,8 @@ final class BlockingCall implements Caller.Call, AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
-   * Waits for a task and runs it. If the deadline passes first, it ends the call. Later invocations
+   * Waits for a task and runs it. If the deadline passes first, this method ends the call. Later
+   * invocations
    * wait without a deadline for the request that is still in flight.
    */
   void runNextTask(long deadlineNanos) throws InterruptedException {

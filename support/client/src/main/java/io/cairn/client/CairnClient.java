@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Keys, transactions, watches, leases, locks and elections of a store in this JVM.
+ * A client for the keys, transactions, watches, leases, locks and elections of a store in this JVM.
  *
  * <pre>{@code
  * cairn.put("config/port", "80");
@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
  */
 @ThreadSafe
 public final class CairnClient implements AutoCloseable {
-  /** The TTL of a lock or a leadership unless the caller chooses one. */
+  /** The default TTL of a lock or a leadership. */
   public static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
   private final Session session;
@@ -126,8 +126,9 @@ public final class CairnClient implements AutoCloseable {
    * Replaces the value of a key atomically, and returns the new value. The key keeps its lease.
    *
    * <p>If another client writes the key first, {@code function} is called again with the newer
-   * value, so it must not have side effects. An exception from it leaves the key unchanged. A write
-   * whose {@linkplain CairnException#isOutcomeUnknown outcome is unknown} is not repeated.
+   * value, so the function must be free of side effects. If the function throws, the key stays
+   * unchanged. A write
+   * whose {@linkplain CairnException#isOutcomeUnknown outcome is unknown} is not retried.
    *
    * @param function computes the new value from the old one, which is empty for a missing key
    * @throws IllegalStateException if the old value is not valid UTF-8
@@ -137,7 +138,8 @@ public final class CairnClient implements AutoCloseable {
         .toUtf8();
   }
 
-  /** Works like {@link #update(String, Function)}, and passes {@code initial} for a missing key. */
+  /** Works like {@link #update(String, Function)}, but passes {@code initial} to the function if
+   * the key is missing. */
   public String update(String key, String initial, UnaryOperator<String> function) {
     return update(key, old -> function.apply(old.orElse(initial)));
   }
@@ -206,7 +208,8 @@ public final class CairnClient implements AutoCloseable {
   /**
    * Grants a lease and renews it until it is closed.
    *
-   * @param ttl how long the lease outlives this process; it is rounded up to whole seconds and to
+   * @param ttl how long the lease outlives this process. The TTL is rounded up to whole seconds and
+   * to
    *     the store's minimum, which is two seconds by default
    */
   public Lease lease(Duration ttl) {
@@ -242,7 +245,7 @@ public final class CairnClient implements AutoCloseable {
     return Contender.forLock(session, name, ttl).tryAcquire(timeout);
   }
 
-  /** Returns the election with that name, which needs no setup. */
+  /** Returns the election with that name. An election does not have to be created first. */
   public Election election(String name) {
     return new Election(session, name);
   }

@@ -102,14 +102,14 @@ public final class CairnException extends RuntimeException {
   }
 
   /**
-   * The cause, for programs. It is {@link Reason.RequestCanceled} after an interrupt, and {@link
+   * The machine-readable cause. It is {@link Reason.RequestCanceled} after an interrupt, and {@link
    * Reason.Stopped} if the client is closed.
    */
   public Reason reason() {
     return reason;
   }
 
-  /** Whether a write may have taken effect, or may still do so. Otherwise nothing has changed. */
+  /** Whether a write may have taken effect, or may still do so. If false, nothing has changed. */
   public boolean isOutcomeUnknown() {
     return isOutcomeUnknown;
   }

@@ -39,7 +39,8 @@ final class ChangeFeed {
   private @Nullable WatchStream stream;
   private long nextRevision;
 
-  /** Begins at {@code revision}, or after the current revision if that is 0. */
+  /** Creates a feed that starts at {@code revision}. If {@code revision} is 0, the feed starts
+   * after the current revision. */
   ChangeFeed(StoreService store, Keys keys, long revision) {
     this.store = store;
     this.keys = keys;
@@ -85,8 +86,8 @@ final class ChangeFeed {
       open = store.watch().open(Caller.LOCAL, wakes::release);
       stream = open;
       KeyRange range = keys.range();
-      // Progress notifications advance the resume revision while the keys are idle, so that
-      // compaction does not overtake it.
+      // Progress notifications advance the resume revision while the keys are idle. Otherwise that
+      // revision could be compacted.
       open.create(
           new WatchRequest(
               range.key(), range.end(), nextRevision, true, false, false, true, 0, false));

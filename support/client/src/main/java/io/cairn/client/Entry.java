@@ -14,7 +14,7 @@ public final class Entry {
     this.kv = kv;
   }
 
-  /** Copies the record, because its slice would keep a large array of the store in memory. */
+  /** Copies the record, because the slice would keep the store's large backing array in memory. */
   static Entry decode(Bytes encoded) {
     return new Entry(KeyValueFormat.decode(encoded.compact()));
   }

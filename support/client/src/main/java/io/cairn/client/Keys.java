@@ -34,7 +34,8 @@ public sealed class Keys permits Key {
     return new Keys(KeyRange.prefix(Bytes.of(prefix.clone())));
   }
 
-  /** Selects the keys from {@code from} (inclusive) to the greater key {@code to} (exclusive). */
+  /** Selects the keys from {@code from} (inclusive) to {@code to} (exclusive). {@code to} must be
+   * greater than {@code from}. */
   public static Keys between(String from, String to) {
     return between(Utf8.encode(from), Utf8.encode(to));
   }
@@ -46,7 +47,7 @@ public sealed class Keys permits Key {
 
   private static Keys between(Bytes from, Bytes to) {
     Bytes first = from.isEmpty() ? KeyRange.ZERO : from;
-    // This also excludes the two range ends that have a special meaning in the store.
+    // This check also rejects the two special range ends: the empty one and a single zero byte.
     if (to.compareTo(first) <= 0) {
       throw new IllegalArgumentException(
           "a range must end after its start, but goes from '" + from + "' to '" + to + "'");

@@ -29,7 +29,8 @@ public final class Leadership implements AutoCloseable {
     return lock.fencingToken();
   }
 
-  /** Whether the term is neither closed nor known to be lost. This does not contact the store. */
+  /** Returns true until the leadership is closed or known to be lost. This does not contact the
+   * store. */
   public boolean isHeld() {
     return lock.isHeld();
   }

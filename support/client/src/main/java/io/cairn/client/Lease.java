@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A lease that is renewed until it is closed. Its keys are deleted when it ends.
+ * A lease that is renewed until it is closed. Its keys are deleted when it expires or is revoked.
  *
  * <p>A virtual thread renews the lease after each third of its TTL. The lease is lost if the store
  * no longer has it, or if no renewal is confirmed for a whole TTL. That time is counted from the
@@ -39,7 +39,8 @@ public final class Lease implements AutoCloseable {
   /** Completes after the first attempt to revoke the lease. */
   private final CompletableFuture<Void> revoked = new CompletableFuture<>();
 
-  /** The earliest time at which the store may let the lease expire. Only the renewer writes it. */
+  /** The earliest time at which the store may let the lease expire. Only the renewer writes this
+   * field. */
   private volatile long deadlineNanos;
 
   private Lease(Session session, LeaseService.Granted granted, long sentNanos) {
@@ -85,7 +86,8 @@ public final class Lease implements AutoCloseable {
     return ttl;
   }
 
-  /** Whether the lease is neither closed nor known to be lost. This does not contact the store. */
+  /** Returns true until the lease is closed or known to be lost. This does not contact the store.
+   */
   public boolean isAlive() {
     if (remainingNanos() <= 0) {
       lose();
@@ -95,8 +97,8 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Completes when the lease is lost or its client is closed. The future fails if the lease is
-   * closed first. Dependent actions run on a virtual thread and may block. Each call creates a
-   * future, so poll with {@link #isAlive} instead.
+   * closed first. Dependent actions run on a virtual thread and may block. Each call creates a new
+   * future, so use {@link #isAlive} for polling.
    */
   public CompletableFuture<Void> lost() {
     return lost.copy();

@@ -18,9 +18,9 @@ import java.util.stream.StreamSupport;
 /**
  * The entries of some keys at one revision, in key order.
  *
- * <p>Each iteration reads pages as it advances, so a listing may be larger than the heap, and it
- * need not be closed. An iteration throws {@link CairnException} if the revision is compacted
- * before it ends.
+ * <p>An iteration fetches pages lazily, so a listing may be larger than the heap. A listing need
+ * not be closed. An iteration throws {@link CairnException} if the revision is compacted
+ * in the meantime.
  */
 @ThreadSafe
 public final class Listing implements Iterable<Entry> {
@@ -35,7 +35,7 @@ public final class Listing implements Iterable<Entry> {
   private final RangeResult first;
   private final long revision;
 
-  /** Reads the first page at {@code revision}, or at the current revision if that is 0. */
+  /** Reads the first page at {@code revision}, or at the current revision if the argument is 0. */
   Listing(Session session, Keys keys, long revision) {
     this.session = session;
     this.keys = keys;
@@ -43,7 +43,8 @@ public final class Listing implements Iterable<Entry> {
     this.revision = revision == 0 ? first.header().revision() : revision;
   }
 
-  /** The revision of the listing. A watch from the next revision continues it without a gap. */
+  /** The revision of the listing. A watch from the next revision continues the listing without a
+   * gap. */
   public long revision() {
     return revision;
   }
@@ -97,8 +98,8 @@ public final class Listing implements Iterable<Entry> {
     }
 
     /**
-     * The range that remains to be read. It begins at the last key followed by a zero byte, which
-     * is the smallest greater key.
+     * The range that remains to be read. It begins at the successor of the last key read, which is
+     * that key plus a zero byte.
      */
     private KeyRange rest() {
       Bytes last = KeyValueFormat.key(page.kvs().getLast());
@@ -109,7 +110,7 @@ public final class Listing implements Iterable<Entry> {
 
     /**
      * The key limit of the next page. It assumes that the next records are as large as the previous
-     * ones, and it at most doubles from page to page.
+     * ones. The limit at most doubles from page to page.
      */
     private int nextLimit() {
       int count = page.kvs().size();

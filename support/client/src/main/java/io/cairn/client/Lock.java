@@ -7,12 +7,14 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A held lock. It excludes all holders of the same name, including {@code etcdctl lock} and etcd's
+ * A held lock. It excludes all other holders of the same name, including {@code etcdctl lock} and
+ * etcd's
  * client libraries. Waiters are served in order of arrival. The lock is not reentrant, and any
  * thread may close it.
  *
  * <p>A process can pause for longer than the TTL and then continue as if it held the lock. Guard
- * writes to the store with {@link #isStillHeld}, and writes elsewhere with {@link #fencingToken}.
+ * writes to the store with {@link #isStillHeld}. Guard writes to other systems with {@link
+ * #fencingToken}.
  */
 @ThreadSafe
 public final class Lock implements AutoCloseable {
@@ -47,14 +49,14 @@ public final class Lock implements AutoCloseable {
   }
 
   /**
-   * A number that is greater for each later holder of the lock. Another system can reject writes
-   * that carry a smaller token than the greatest one that it has seen.
+   * A number that increases with each new holder of the lock. An external system can remember the
+   * highest token so far, and reject writes that carry a lower token.
    */
   public long fencingToken() {
     return revision;
   }
 
-  /** Whether the lock is neither closed nor known to be lost. This does not contact the store. */
+  /** Returns true until the lock is closed or known to be lost. This does not contact the store. */
   public boolean isHeld() {
     return lease.isAlive();
   }

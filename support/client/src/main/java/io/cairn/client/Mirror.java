@@ -15,10 +15,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * A copy of some keys in memory, which follows the store until it is closed.
+ * An in-memory copy of some keys. The mirror keeps the copy up to date until the mirror is closed.
  *
  * <p>The copy always equals the store at some revision, so a transaction is never partly visible.
- * It lags behind the store, without limit while the member is cut off from its cluster; see {@link
+ * The copy lags behind the store. The lag is unbounded while the member is cut off from its
+ * cluster; see {@link
  * #sync}. If changes are compacted before they arrive, the mirror lists the keys again and reports
  * the differences to its listener.
  *
@@ -88,7 +89,8 @@ public final class Mirror implements AutoCloseable {
     watch.sync();
   }
 
-  /** Completes when the copy stops following the store, and exceptionally if it has failed. */
+  /** Completes when the copy stops following the store. The future completes exceptionally if the
+   * mirror has failed. */
   public CompletableFuture<Void> ended() {
     return watch.ended();
   }

@@ -37,7 +37,7 @@ public sealed class Op {
     return get(Keys.key(key));
   }
 
-  /** Reads {@code keys} in one piece; see {@link Transaction.Result#entries}. */
+  /** Reads {@code keys} without pagination; see {@link Transaction.Result#entries}. */
   public static Op get(Keys keys) {
     return new Op(keys, RangeRequest.of(keys.range()));
   }

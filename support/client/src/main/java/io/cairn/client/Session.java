@@ -38,13 +38,13 @@ final class Session {
   private final Elections elections;
   private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
 
-  // Whether the client is closed. A thread adds its resource before it reads this flag, and close()
-  // sets the flag before it reads the resources, so no resource is missed.
+  // Whether the client is closed. A thread adds its resource before it reads this flag. close()
+  // sets the flag before it reads the resources. This ordering ensures that no resource is missed.
   private volatile boolean closed;
 
   /** A resource that is ended when the client is closed. */
   interface Resource {
-    /** Begins to end the resource. The future completes when it has ended. */
+    /** Starts closing the resource. The future completes when the resource is closed. */
     CompletableFuture<?> abort();
   }
 
@@ -100,9 +100,9 @@ final class Session {
   }
 
   /**
-   * Sends a request that changes nothing, and waits for its result.
+   * Sends a read-only request, and waits for its result.
    *
-   * @param action completes the words "cannot ..." in the message of a failure
+   * @param action describes the request. The description follows "cannot" in an error message
    */
   <R> R read(Supplier<String> action, Function<StoreService, CompletionStage<R>> request) {
     for (int attempt = 1; ; attempt++) {

@@ -8,7 +8,8 @@ final class Utf8 {
   private Utf8() {}
 
   /**
-   * Rejects an unpaired surrogate, which the JDK would encode as '?' and so merge distinct keys.
+   * Encodes {@code text}, and rejects unpaired surrogates. The JDK would encode them as '?', so
+   * distinct keys would collide.
    */
   static Bytes encode(String text) {
     for (int i = 0; i < text.length(); ) {

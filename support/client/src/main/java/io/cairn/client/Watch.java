@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers the changes of some keys to a listener, once and in order.
  *
- * <p>The listener runs on the watch's virtual thread and may block; changes wait for it in the
- * store. The watch resumes by itself after an interruption. It fails if the listener throws, or if
+ * <p>The listener runs on the watch's virtual thread and may block. Undelivered changes remain in
+ * the store. The watch resumes automatically after an interruption. It fails if the listener
+ * throws, or if
  * changes are compacted before they have been delivered. The failure is passed to {@link #ended}
  * and to the uncaught exception handler, which prints it by default.
  */
@@ -35,7 +36,8 @@ public final class Watch implements AutoCloseable {
   /** The revision up to which all changes have been delivered. Guarded by {@link #feed}. */
   private long delivered;
 
-  /** The changes of whole revisions. No change up to {@code revision} is missing. */
+  /** The changes of whole revisions. With this batch, all changes up to {@code revision} have been
+   * reported. */
   record Batch(List<Change> changes, long revision) {}
 
   /** The receiver of a watch's batches. */
@@ -59,7 +61,8 @@ public final class Watch implements AutoCloseable {
     this.feed = new ChangeFeed(session.store(), keys, revision);
   }
 
-  /** Returns when the watch is established at {@code revision}, or at the next one if that is 0. */
+  /** Starts a watch at {@code revision}, and waits until the watch is established. A value of 0
+   * means the next revision. */
   static Watch start(Session session, Keys keys, long revision, Subscriber subscriber) {
     Watch watch = new Watch(session, keys, revision, subscriber);
     session.register(watch.resource, () -> "watch " + keys);
@@ -111,12 +114,13 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  /** Completes after the last call of the listener, and exceptionally if the watch has failed. */
+  /** Completes after the last call of the listener. The future completes exceptionally if the watch
+   * has failed. */
   public CompletableFuture<Void> ended() {
     return ended.copy();
   }
 
-  /** Ends the watch. This waits for the listener to return, unless a listener is the caller. */
+  /** Ends the watch. This waits for the listener to return, except when called from a listener. */
   @Override
   public void close() {
     abort().handle((_, _) -> true).join();
@@ -127,8 +131,8 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * Begins to end the watch. A listener does not wait for the end, because two listeners that close
-   * each other's watch would deadlock.
+   * Starts closing the watch. A caller that is itself a listener does not wait for completion.
+   * Otherwise two listeners that close each other's watch would deadlock.
    */
   private CompletableFuture<?> abort() {
     feed.cancel();

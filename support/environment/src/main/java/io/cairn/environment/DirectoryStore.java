@@ -34,7 +34,8 @@ public final class DirectoryStore implements ObjectStore {
   private static final int PAGE_NAMES = 20_000;
 
   /**
-   * The JDK copies each read or write through a native buffer of its size, and keeps the buffer.
+   * The maximum size of one read or write. The JDK copies the data through a native buffer of the
+   * same size, and caches that buffer.
    */
   private static final int TRANSFER_BYTES = 256 << 10;
 
@@ -111,7 +112,7 @@ public final class DirectoryStore implements ObjectStore {
     }
     Path directory = Objects.requireNonNull(file.getParent());
     if (!directory.equals(root)) {
-      // Try to delete the directory. This fails unless it is empty, and a failure is harmless.
+      // Try to delete the directory. This succeeds only if it is empty, and a failure is harmless.
       var _ = directory.toFile().delete();
     }
   }
@@ -165,7 +166,7 @@ public final class DirectoryStore implements ObjectStore {
         }
       }
     } catch (NoSuchFileException e) {
-      // A directory exists only while it has objects.
+      // A missing directory counts as empty, because a directory exists only while it has objects.
       return page;
     } catch (DirectoryIteratorException e) {
       throw new IOException(e.getMessage(), e);

@@ -30,7 +30,7 @@ public final class FileDisk implements Disk {
   private final Path root;
   private final boolean syncs;
 
-  /** The tree below {@code root}, which need not exist yet. */
+  /** Creates a disk in the directory {@code root}, which need not exist yet. */
   public FileDisk(Path root) {
     this(root, true);
   }
@@ -114,8 +114,9 @@ public final class FileDisk implements Disk {
 
   private record ChannelFile(FileChannel channel, boolean syncs) implements DiskFile {
     /**
-     * The maximum size of one transfer from a heap buffer. The JDK copies it through a native
-     * buffer of the same size, which the thread keeps, so a whole log segment would cost each
+     * The maximum size of one transfer from a heap buffer. The JDK copies the data through a native
+     * buffer of the same size, and caches that buffer per thread. Transferring a whole log segment
+     * at once would cost each
      * thread 16 MB.
      */
     private static final int HEAP_PIECE_BYTES = 256 << 10;

@@ -22,8 +22,8 @@ import java.util.Map;
  * level}, {@code ts}, {@code caller}, {@code msg} and then the event's fields, or the same values
  * as tab-separated columns.
  *
- * <p>Each message is written at most a hundred times a second, and beyond that only every hundredth
- * occurrence is written, so that a repeated failure does not fill the disk.
+ * <p>Messages are sampled, so that a repeated failure does not fill the disk. In each second, the
+ * first hundred occurrences of a message are written, and then every hundredth.
  */
 @ThreadSafe
 public final class JsonEventLog implements AdjustableLog {
@@ -104,7 +104,8 @@ public final class JsonEventLog implements AdjustableLog {
         output.write(line);
         output.flush();
       } catch (IOException e) {
-        // The failure cannot be logged; a log whose reader has closed must not stop the member.
+        // Ignore the failure, which cannot be logged. The member must keep running even if the
+        // log's reader has gone away.
       }
     }
   }

@@ -48,10 +48,10 @@ public final class RotatingFile extends OutputStream {
    * The rotation and retention policy.
    *
    * @param bytesMax the size beyond which the file is rotated
-   * @param daysMax how long backups are kept; 0 for ever
-   * @param backupsMax how many are kept; 0 for all
-   * @param localTime whether their names have the time of the machine's zone, not UTC
-   * @param compresses whether they are compressed with gzip
+   * @param daysMax how long backups are kept; 0 for no limit
+   * @param backupsMax how many backups are kept; 0 for all
+   * @param localTime whether backup names use local time instead of UTC
+   * @param compresses whether backups are compressed with gzip
    */
   public record Policy(
       long bytesMax, int daysMax, int backupsMax, boolean localTime, boolean compresses) {}
@@ -68,7 +68,7 @@ public final class RotatingFile extends OutputStream {
   private OutputStream output;
   private long bytes;
 
-  // Held while old backups are cleaned up, which runs concurrently with writing.
+  // Held during the cleanup of old backups. The cleanup runs concurrently with writing.
   private final Object backups = new Object();
 
   /** Appends to {@code file}. */
@@ -181,7 +181,7 @@ public final class RotatingFile extends OutputStream {
    */
   private record Backup(Path path, Instant at) {}
 
-  /** Removes the backups that are too many or too old, and compresses the others. */
+  /** Removes the backups that exceed the count or age limit, and compresses the others. */
   @SuppressWarnings("EmptyCatch") // See the catch block.
   private void cleanUpBackups() {
     synchronized (backups) {
@@ -206,7 +206,8 @@ public final class RotatingFile extends OutputStream {
           }
         }
       } catch (IOException e) {
-        // The failure could be reported only to this log itself. The next rotation retries.
+        // Ignore the failure, because it could be reported only to this log itself. The next
+        // rotation retries.
       }
     }
   }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The memory of the machine, or less if a control group limits this process, as containers and
- * units of systemd do.
+ * The memory of the machine, capped by the cgroup limits of this process. Containers and systemd
+ * units set such limits.
  *
  * @param totalBytes the smallest limit; 0 if the system does not report its memory
  * @param availableBytes the memory that can be used before any limit is reached; cached files count
@@ -33,7 +33,7 @@ public record SystemMemory(long totalBytes, long availableBytes) {
   private static final Layout VERSION_2 =
       new Layout("sys/fs/cgroup", List.of("memory.max", "memory.high"), "memory.current", "");
 
-  /** Queries the system, which reads a few small files. */
+  /** Reads the current values from a few small system files. */
   public static SystemMemory read() {
     return read(Path.of("/"));
   }
@@ -60,8 +60,8 @@ public record SystemMemory(long totalBytes, long availableBytes) {
   }
 
   /**
-   * Applies the limits of a group and of all groups above it. A container may see its own group as
-   * the top one, and none of the others.
+   * Applies the limits of a cgroup and of all its ancestors. A container may see only its own
+   * cgroup, which then appears as the root.
    */
   private SystemMemory withinGroups(Path root, Layout layout, String path) {
     Path group = root.resolve(layout.mount());
@@ -100,7 +100,8 @@ public record SystemMemory(long totalBytes, long availableBytes) {
     return Math.min(number.orElseThrow(), Long.MAX_VALUE >> 10) << 10;
   }
 
-  /** The number after {@code label} in the first line that has one; "max" counts as absent. */
+  /** Returns the first number that follows {@code label} in a line. The value "max" counts as
+   * absent. */
   private static OptionalLong number(List<String> lines, String label) {
     for (String line : lines) {
       if (line.startsWith(label)) {

@@ -83,7 +83,7 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
     // Written by the cancelling thread, read by the lane. A task misses a cancellation only if it
     // has already begun, which X4 allows.
     private volatile boolean cancelled;
-    // The timer's own task, so that it can be cancelled. It is set before this task is returned to
+    // The timer's task, kept for cancellation. The field is set before this object is returned to
     // the caller.
     private volatile @Nullable ScheduledFuture<?> timed;
 
@@ -103,8 +103,8 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
       cancelled = true;
       ScheduledFuture<?> waiting = timed;
       if (waiting != null) {
-        // Cancel the timer's task too, or it would keep this task and everything that it references
-        // until it is due.
+        // Cancel the timer's task too. Otherwise the timer would retain this task and all objects
+        // reachable from it until the due time.
         waiting.cancel(false);
       }
     }

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Limits the time that the calls of an object store take. Each call runs on a separate thread, and
+ * Applies a timeout to the calls of an object store. Each call runs on a separate thread, and
  * is abandoned at the timeout or when the store is closed. So a hanging connection or network file
  * system cannot keep a member from stopping. Unchecked exceptions of the store become {@link
  * IOException}s, so a defective plugin cannot terminate the member.
@@ -45,7 +45,7 @@ public final class TimedStore implements ObjectStore {
       Executors.newCachedThreadPool(
           Thread.ofPlatform().name("cairn-archive-io").daemon().factory());
 
-  /** Wraps {@code store}, which this store closes. */
+  /** Wraps {@code store}. Closing the wrapper also closes {@code store}. */
   public TimedStore(ObjectStore store, Duration timeout) {
     this.store = store;
     this.timeout = timeout;

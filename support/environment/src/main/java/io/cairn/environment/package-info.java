@@ -3,7 +3,7 @@
  * The implementation of {@code io.cairn.spi.environment} with the machine's clocks, threads and
  * files, and the log for operators.
  *
- * <p>It knows nothing of stores, logs of Raft or requests. Start reading at {@link
+ * <p>This package knows nothing of stores, Raft logs or requests. Start reading at {@link
  * io.cairn.environment.ThreadLanes}.
  */
 @NullMarked

@@ -32,7 +32,7 @@ public final class Eviction {
         .orElseThrow();
   }
 
-  /** Closes the socket from the head of its pipeline, so that no handler can delay that. */
+  /** Closes the socket from the head of its pipeline, so that no handler can delay the close. */
   public static void closeAtOnce(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
     var _ = first == null ? connection.close() : first.close();

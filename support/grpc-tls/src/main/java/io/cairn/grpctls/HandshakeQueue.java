@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When more clients connect than can be served, arrival order would make all of them time out,
  * and their signatures would be computed for nothing. So as soon as the oldest step has waited for
- * {@link #PATIENCE_NANOS}, the newest is taken first: a handshake that has begun is then soon
- * finished, and the older steps follow when there is time.
+ * {@link #PATIENCE_NANOS}, the newest is taken first (LIFO). A handshake that has begun then
+ * finishes quickly, and the older steps run when threads are free.
  */
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Runs the slow steps of one handshake on other threads, and delays the end-of-input event
  * meanwhile. This handler precedes the TLS handler in the pipeline.
  *
- * <p>With TLS 1.3 a client can send its request and close its sending side while the server still
- * verifies its certificate. The end of the input would close the connection before the request has
- * been decrypted, and before the handler that would keep the connection open exists.
+ * <p>With TLS 1.3 a client can send its request and close its sending side while the server is
+ * still verifying the client's certificate. The end of the input would close the connection before
+ * the request has
+ * been decrypted. The handler that keeps a half-closed connection open is not installed yet at that
+ * point.
  *
  * <p>The remote side has {@link TlsHandshake#SECONDS_MAX} for its part of the handshake. The time
- * that steps wait for a thread and run is not counted. Otherwise a burst of clients would time out
+ * that steps spend queued or running is not counted. Otherwise a burst of clients would time out
  * because of this member's own queue, and the work already done for them would be lost.
  *
  * <p><b>Threads.</b> The event loop of the connection.

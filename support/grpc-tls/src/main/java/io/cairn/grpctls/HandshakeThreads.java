@@ -52,7 +52,7 @@ final class HandshakeThreads {
   }
 
   /**
-   * Runs {@code step}, unless {@code connection} closes before a thread is free. To be called on
+   * Runs {@code step}, unless {@code connection} closes before a thread is free. Must be called on
    * the connection's event loop.
    */
   void execute(Channel connection, Runnable step) {

@@ -6,11 +6,13 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 
 /**
- * Stops reading from a socket after a few bytes, until it is removed from the pipeline. While a
+ * Stops reading from a socket after a few bytes, until this handler is removed from the pipeline.
+ * While a
  * slow step of a handshake is pending, Netty's TLS handler buffers all input without a limit.
  */
 final class ReadLimit extends ChannelDuplexHandler {
-  /** Enough for a short request that follows the handshake. One more read may exceed it. */
+  /** The read limit, which is enough for a short request after the handshake. The last read may
+   * exceed the limit. */
   static final int BYTES_MAX = 16 << 10;
 
   private long bytes;

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logs refused connections. Each address and reason is logged at most once in ten seconds, with at
- * most twenty lines in that time.
+ * Logs refused connections. Each combination of address and reason is logged at most once in ten
+ * seconds. At most twenty lines are logged in that time.
  */
 @ThreadSafe
 public final class RejectionLog {
@@ -36,7 +36,7 @@ public final class RejectionLog {
     this.log = log;
   }
 
-  /** Logs that the connection from {@code remote} was closed, unless too much has been logged. */
+  /** Logs that the connection from {@code remote} was closed, subject to the rate limit. */
   public void rejected(SocketAddress remote, String reason) {
     List<EventLog.Field> fields = new ArrayList<>();
     fields.add(field("remote-addr", text(remote)));

@@ -108,7 +108,8 @@ public final class ServerSockets {
     return connections.close();
   }
 
-  /** Closes all sockets at once, because an event loop that stops may leave them open. */
+  /** Closes all sockets immediately. Stopping the event loop is not enough, because that may leave
+   * sockets open. */
   public void stop() {
     ChannelGroupFuture closed = drain();
     connections.forEach(Eviction::closeAtOnce);

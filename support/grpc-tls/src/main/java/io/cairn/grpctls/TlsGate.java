@@ -25,8 +25,9 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first handler of an accepted connection. It passes the connection on if it uses TLS or plain
- * text as its address requires, and otherwise closes it and logs why.
+ * The first handler of an accepted connection. The gate checks that the connection uses TLS or
+ * plain text, as the listen address requires. If so, it passes the connection on. Otherwise it
+ * closes the connection and logs the reason.
  */
 public final class TlsGate {
   /** Set by the handshake, before the next handler is added. */
@@ -41,7 +42,8 @@ public final class TlsGate {
    */
   static final int UNFINISHED_MAX = 4096;
 
-  /** An estimate of the keys, transcript and buffers of a handshake, apart from its input. */
+  /** The estimated memory for the keys, transcript and buffers of a handshake, excluding its input.
+   */
   static final int HANDSHAKE_BYTES = 16 << 10;
 
   private final @Nullable TlsEngines engines;
@@ -54,8 +56,8 @@ public final class TlsGate {
   /**
    * A gate for all addresses of an endpoint.
    *
-   * @param endpoint its name in the log: {@code client} or {@code peer}
-   * @param engines for connections with TLS; null if no address has any
+   * @param endpoint the endpoint's name in the log: {@code client} or {@code peer}
+   * @param engines the engines for TLS connections; null if no address uses TLS
    */
   public TlsGate(String endpoint, @Nullable TlsEngines engines, EventLog log) {
     this.engines = engines;
@@ -80,14 +82,14 @@ public final class TlsGate {
   }
 
   /**
-   * The client of a connection that has passed the gate; null unless a certificate authenticates
-   * it.
+   * The client identity of a connection that has passed the gate; null if the client was not
+   * authenticated by a certificate.
    */
   public static @Nullable TlsIdentity identityOf(Channel connection) {
     return connection.attr(IDENTITY).get();
   }
 
-  /** Registers a handshake, and returns the connection to evict for it, if any. */
+  /** Registers a handshake. Returns the connection to evict, or null if no eviction is needed. */
   private synchronized @Nullable Channel begin(Channel connection) {
     unfinished.add(connection);
     if (unfinished.size() <= UNFINISHED_MAX) {

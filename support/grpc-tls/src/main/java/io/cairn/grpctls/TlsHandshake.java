@@ -39,9 +39,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * A handshake of {@code engine}, which is one of {@code engines}.
+   * A handshake of {@code engine}, which was created by {@code engines}.
    *
-   * @param steps runs its slow steps
+   * @param steps runs the slow steps of the handshake
    * @param next replaces this handler when the handshake has succeeded
    */
   TlsHandshake(

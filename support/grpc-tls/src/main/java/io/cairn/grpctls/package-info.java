@@ -4,7 +4,8 @@
  * members.
  *
  * <p>A {@code TlsGate} precedes gRPC on accepted connections and a {@code TlsDialer} on outgoing
- * ones. gRPC sees a connection only after a successful handshake. Handshakes compute on separate
+ * ones. gRPC sees a connection only after a successful handshake. Slow handshake steps run on
+ * separate
  * threads, so that event loops do not wait.
  *
  * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} prepares Unix sockets. {@code

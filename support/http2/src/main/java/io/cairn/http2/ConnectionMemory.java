@@ -25,8 +25,8 @@ public final class ConnectionMemory {
   private ConnectionMemory() {}
 
   /**
-   * Prepares {@code channel}, before its first read, for an account that may be opened later. After
-   * the first read, Netty ignores changes to how the channel is read.
+   * Prepares {@code channel} for an account that may be opened later. This must be called before
+   * the first read. After that read, Netty ignores changes to how the channel is read.
    */
   public static void prepare(Channel channel) {
     if (!(channel.config().getRecvByteBufAllocator() instanceof PacedReads)) {
@@ -35,7 +35,8 @@ public final class ConnectionMemory {
   }
 
   /**
-   * Opens the account of {@code channel}, before its first read unless it has been {@linkplain
+   * Opens the account of {@code channel}. This must be called before the first read, unless the
+   * channel has been {@linkplain
    * #prepare prepared}.
    *
    * @param fixedBytes the memory of the channel while it is idle
@@ -49,7 +50,8 @@ public final class ConnectionMemory {
     channel.attr(ACCOUNT).set(account);
     prepare(channel);
     channel.config().<PacedReads>getRecvByteBufAllocator().memory = memory;
-    // The handlers free their buffers in tasks that Netty queues after this listener has run.
+    // Defer closing the account until the handlers have freed their buffers. They do so in tasks
+    // that Netty queues after this listener has run.
     Runnable closeLater = () -> onLoop(channel, account::close);
     var _ = channel.closeFuture().addListener(_ -> onLoop(channel, closeLater));
   }

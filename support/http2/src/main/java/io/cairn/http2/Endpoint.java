@@ -8,8 +8,8 @@ import java.util.List;
 @OnLane("event loop of the connection")
 public sealed interface Endpoint {
   /**
-   * Called when the connection is closing because of an internal error, not one of the peer or the
-   * network.
+   * Called when the connection is closing because of an internal error. It is not called for peer
+   * or network errors.
    */
   void failed(Throwable failure);
 

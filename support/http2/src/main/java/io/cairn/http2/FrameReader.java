@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Splits the input of a connection into frames, and makes all checks that need no stream state.
  *
- * <p>Frames are parsed in an array of the event loop. Between reads a connection keeps only an
- * incomplete frame or header block, outside the heap, and is charged for it.
+ * <p>Frames are parsed in an array that the event loop owns. Between reads a connection keeps only
+ * an
+ * incomplete frame or header block. That data is stored off-heap and charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class FrameReader {
@@ -50,8 +51,8 @@ final class FrameReader {
   private static final int PRIORITY_BYTES = 5;
 
   /**
-   * The size of a header block above which the connection is closed. Headers that exceed their
-   * limit only slightly fail just their own stream.
+   * The hard limit on the size of a header block. A larger block closes the connection. Headers
+   * that only slightly exceed the normal limit fail just their own stream.
    */
   private static final int BLOCK_BYTES_MAX = 2 * HpackDecoder.LIST_BYTES_MAX;
 
@@ -72,7 +73,7 @@ final class FrameReader {
   private boolean hasSettings;
   private boolean isClosed;
 
-  /** An incomplete frame. Its capacity is the length at which parsing can continue. */
+  /** An incomplete frame. Parsing continues when this buffer is filled to its capacity. */
   private @Nullable ByteBuf partial;
 
   /** The fragments of a header block that CONTINUATION frames will complete. */

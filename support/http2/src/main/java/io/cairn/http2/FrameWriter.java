@@ -46,7 +46,7 @@ final class FrameWriter {
   private boolean owesTableSize;
   private long contentFrames;
 
-  /** Calls {@code flushSoon} when there are frames to flush, or when there is room again. */
+  /** Calls {@code flushSoon} when there are frames to flush, or when data can be written again. */
   FrameWriter(ChannelHandlerContext context, MemoryCharge charge, Runnable flushSoon) {
     this.charge = charge;
     this.context = context;
@@ -64,7 +64,8 @@ final class FrameWriter {
   }
 
   /**
-   * Called when the peer has limited its header table, which the next header block must confirm
+   * Called when the peer has limited its header table. The next header block must acknowledge the
+   * change
    * (RFC 7541, 4.2).
    */
   void tableSizeChanged() {
@@ -166,7 +167,7 @@ final class FrameWriter {
     return chunk.buffer;
   }
 
-  /** Starts a new buffer. Buffers get larger while one flush needs several of them. */
+  /** Starts a new buffer. The buffer size grows if one flush needs several buffers. */
   private Chunk nextChunk(int frameBytes) {
     int before = current == null ? 0 : current.bytes;
     int capacity = Math.clamp(2L * (before + frameBytes), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
@@ -194,7 +195,8 @@ final class FrameWriter {
       current = null;
       ChannelFuture written = context.write(filled.buffer);
       if (written.isDone()) {
-        // The connection has ended. Listeners must not run in the middle of another frame.
+        // The connection has closed. Defer the listeners, because they must not run while another
+        // frame is being written.
         context.executor().execute(() -> filled.operationComplete(written));
       } else {
         var _ = written.addListener(filled);

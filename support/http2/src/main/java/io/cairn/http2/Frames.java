@@ -11,7 +11,7 @@ final class Frames {
 
   /**
    * The payload size that every endpoint accepts. This implementation neither accepts nor sends
-   * more.
+   * larger payloads.
    */
   static final int PAYLOAD_BYTES_MAX = 16_384;
 

@@ -19,7 +19,7 @@ public record HeaderField(String name, String value) {
     return null;
   }
 
-  /** The size that the field counts for in a header table or a header list. */
+  /** The size of this field, as counted towards the limit of a header table or a header list. */
   int size() {
     return name.length() + value.length() + OVERHEAD;
   }

@@ -17,17 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class HpackDecoder {
-  /** The limit for all headers of a request together. Tokens can be long. */
+  /** The limit on the total size of a request's headers. It is large because tokens can be long. */
   static final int LIST_BYTES_MAX = 64 * 1024;
 
-  /** The protocol's default, which this side does not change. */
+  /** The maximum size of the dynamic table. This side always uses the protocol's default. */
   private static final int TABLE_BYTES_MAX = 4096;
 
   private static final int SLOTS = TABLE_BYTES_MAX / HeaderField.OVERHEAD;
 
   /**
-   * The limit on an integer's continuation: four bytes after the prefix are enough for any valid
-   * length or index.
+   * Limits an integer to four continuation bytes, which are enough for any valid length or index.
    */
   private static final int INTEGER_SHIFT_MAX = 21;
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection: opens its streams, routes frames to them, and ends them when it closes.
+ * A connection: opens its streams, routes frames to them, and ends them when the connection closes.
  *
  * <table>
  * <caption>States</caption>
@@ -27,18 +27,20 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>new</td><td>open</td><td>the peer's preface and settings have arrived</td></tr>
  * <tr><td>open</td><td>warned</td><td>a server {@link #drain drains}: a first GOAWAY tells the
  * client to open no more streams; streams in flight are served (RFC 9113, 6.8)</td></tr>
- * <tr><td>warned</td><td>draining</td><td>the client has acknowledged the ping after it, or has
+ * <tr><td>warned</td><td>draining</td><td>the client has acknowledged the ping that follows the
+ * GOAWAY, or has
  * timed out: a second GOAWAY names the last stream</td></tr>
  * <tr><td>draining</td><td>closed</td><td>the last stream has ended</td></tr>
  * <tr><td>any</td><td>closed</td><td>the peer has disconnected, or has violated the
  * protocol</td></tr>
  * </table>
  *
- * <p>The connection's receive window is refilled at once, so that a waiting stream blocks no other.
+ * <p>The connection's receive window is refilled at once, so that a waiting stream does not block
+ * other streams.
  * The stream windows bound the data that is received but not yet processed.
  *
- * <p>Streams and buffers are charged to the channel's {@link ConnectionMemory memory account}. A
- * request for which the account has too little memory is refused before it is opened.
+ * <p>Streams and buffers are charged to the channel's {@link ConnectionMemory memory account}. If
+ * the account has too little memory, a request is refused before its stream is opened.
  */
 @OnLane("event loop of the connection")
 final class Http2Connection {
@@ -263,7 +265,8 @@ final class Http2Connection {
     return stream;
   }
 
-  /** Returns null for a closed stream, whose frames may still have been in flight (5.1). */
+  /** Looks up a stream. Returns null if the stream is closed, because its frames may still have
+   * been in flight (RFC 9113, 5.1). */
   private @Nullable Http2Stream find(int id) throws ProtocolViolation {
     require(
         (id & 1) == 1 && id <= lastOpened, "received a frame for a stream that was never opened");
@@ -314,8 +317,8 @@ final class Http2Connection {
     @Override
     public void reset(int id) throws ProtocolViolation {
       require(id != 0, "RST_STREAM without a stream");
-      // RFC 9113 makes the reset of an unopened stream an error. Some clients send one when a call
-      // is cancelled before its headers have been sent, and etcd ignores it.
+      // Ignore the reset of an unopened stream, as etcd does, although RFC 9113 makes it an error.
+      // Some clients send such a reset when a call is cancelled before its headers have been sent.
       Http2Stream stream = streams.get(id);
       if (stream != null) {
         stream.close(false);

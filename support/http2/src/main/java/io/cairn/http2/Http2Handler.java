@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Speaks HTTP/2 on a connected channel, as the last handler of its pipeline.
  *
- * <p>Closing the channel of a server lets its streams finish. The channel of a client closes after
- * the output that can be sent at once.
+ * <p>Closing the channel of a server lets its streams finish. Closing the channel of a client sends
+ * only the output that can be sent immediately.
  */
 @OnLane("event loop of the connection")
 public final class Http2Handler extends ChannelDuplexHandler {
@@ -25,8 +25,8 @@ public final class Http2Handler extends ChannelDuplexHandler {
   public static final long PREFACE_SECONDS_MAX = 120;
 
   /**
-   * The allocator for HTTP/2 channels: two arenas with chunks of 2 MiB. Netty's default takes more
-   * memory the more processors the machine has.
+   * The allocator for HTTP/2 channels: two arenas with chunks of 2 MiB. Netty's default allocator
+   * uses more memory on machines with more processors.
    */
   public static final ByteBufAllocator ALLOCATOR =
       new PooledByteBufAllocator(

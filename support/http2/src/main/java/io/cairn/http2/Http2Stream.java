@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request and its response: headers, data as flow control permits, trailers.
  *
- * <p>The stream ends when a server has written its trailers, with a reset by either side, or with
- * its connection. From then on it ignores what is written to it.
+ * <p>The stream ends when a server has written its trailers, when either side resets the stream, or
+ * when the connection closes. Later writes are ignored.
  */
 @OnLane("event loop of the connection")
 public final class Http2Stream {
   /** Receives the events of a stream. */
   public interface Listener {
     /**
-     * Called when data has arrived. Its array is reused after this returns. The peer can send only
-     * as much more as {@link #permit} allows.
+     * Called when data has arrived. The backing array is reused after this method returns. {@link
+     * #permit} controls how much more data the peer can send.
      */
     void received(Bytes data, boolean isLast);
 
@@ -30,8 +30,8 @@ public final class Http2Stream {
     void writable();
 
     /**
-     * Called when the stream has ended, and no other method is called afterwards. {@code
-     * isComplete} is true if its trailers were written.
+     * Called when the stream has ended. This is the last callback. {@code isComplete} is true if
+     * the stream's trailers were written.
      */
     void closed(boolean isComplete);
   }
@@ -112,7 +112,7 @@ public final class Http2Stream {
     return receiveWindow;
   }
 
-  /** Raises {@link #receiveWindow} to {@code bytes}, if it is lower. */
+  /** Raises {@link #receiveWindow} to at least {@code bytes}. */
   public void permit(int bytes) {
     if (bytes > receiveWindow && !isInputEnded && !isClosed) {
       writer.windowUpdate(id, bytes - receiveWindow);
@@ -183,7 +183,8 @@ public final class Http2Stream {
   }
 
   /**
-   * Ends the response with {@code last} after all data. If {@code last} is empty, no trailers are
+   * Ends the response by sending the trailers {@code last} after all queued data. If {@code last}
+   * is empty, no trailers are
    * sent.
    */
   public void writeTrailers(HeaderBlock last) {
@@ -262,7 +263,7 @@ public final class Http2Stream {
     }
   }
 
-  /** Queues this stream at the scheduler, if it has data to send. */
+  /** Adds this stream to the scheduler's queue if the stream has data to send. */
   void schedule() {
     if (queue != null) {
       scheduler.add(this);

@@ -9,9 +9,9 @@ import java.util.List;
 @ThreadSafe
 public interface PeerHttpEndpoints {
   /**
-   * The handlers of a new connection, for the end of its pipeline. They must not block.
+   * Returns the handlers to append to the pipeline of a new connection. They must not block.
    *
-   * @return no handlers while the member has no store
+   * @return an empty list while the member has no store
    */
   List<ChannelHandler> handlers();
 }

@@ -2,7 +2,8 @@
 package io.cairn.http2;
 
 /**
- * A protocol error of the peer that closes its connection. The peer receives the code and the text.
+ * A protocol error by the peer. The error closes the connection, and the peer receives the error
+ * code and message.
  */
 final class ProtocolViolation extends Exception {
   private static final long serialVersionUID = 1L;

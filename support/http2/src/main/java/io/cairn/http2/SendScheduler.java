@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 /**
  * Shares a connection among the streams that have data to send. Each stream sends one frame in
  * turn, so a long response does not delay the others. Sending continues while the connection's
- * window and socket have room.
+ * window is open and the socket is writable.
  */
 @OnLane("event loop of the connection")
 final class SendScheduler {
@@ -53,7 +53,8 @@ final class SendScheduler {
     return length <= window && waiting.isEmpty() && writer.hasRoom();
   }
 
-  /** Begins a DATA frame, as {@link FrameWriter#data} does, and deducts it from the window. */
+  /** Begins a DATA frame, as {@link FrameWriter#data} does, and deducts its length from the window.
+   */
   ByteBuf data(int stream, int length) {
     ByteBuf out = writer.data(stream, length);
     window -= length;

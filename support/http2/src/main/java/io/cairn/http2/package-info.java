@@ -2,9 +2,10 @@
 /**
  * The connections and streams of HTTP/2 (RFC 9113) and its header compression (RFC 7541), as far as
  * gRPC uses them: no push, no priorities, no trailers of requests. A server takes any number of
- * streams; a client opens one. {@code docs/decisions/013-http2-is-our-own.md} says why it exists.
+ * streams; a client opens one. {@code docs/decisions/013-http2-is-our-own.md} explains why Cairn
+ * has its own implementation.
  *
- * <p>It must never know what the streams carry. Everything runs on the event loop of the
+ * <p>This package must never know what the streams carry. Everything runs on the event loop of the
  * connection.
  *
  * <p>Start reading at {@link io.cairn.http2.Http2Handler}, then {@link

@@ -24,7 +24,8 @@ final class Acceptor {
   private final PeerTable table;
   private final HandshakeValidator handshakeValidator;
 
-  /** The last rejection of each caller. It is logged when it changes, not at each attempt. */
+  /** The last rejection of each caller. A rejection is logged only if it differs from the previous
+   * one. */
   private final Map<String, Rejection> refused = new Refused();
 
   Acceptor(PeerEnvironment environment, PeerTable table) {
@@ -78,8 +79,9 @@ final class Acceptor {
 
   /**
    * Limits the input buffered for unknown callers, because any client can pose as a member that is
-   * not in the member list. Together, such callers may buffer only as much as one stream can. The
-   * stream whose buffer has just grown stays open, so that a caller that stalls in the middle of a
+   * not in the member list. Together, such callers may buffer only as much as one stream can. If
+   * the limit is exceeded, {@code grown} stays open and other streams are closed. This way, a
+   * caller that stalls in the middle of a
    * batch cannot block a real member.
    */
   private void limitUnknownCallers(Inbound grown) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a {@link Link}. The attempt passes its events to the link, which ignores earlier
- * attempts. Until the attempt is {@link #established}, it fails if its deadline passes or its
+ * attempts. An attempt that is not yet {@link #established} fails if the deadline passes or the
  * host's address changes.
  */
 @OnLane("peer-network")

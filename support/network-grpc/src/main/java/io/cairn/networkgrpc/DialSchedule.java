@@ -36,7 +36,7 @@ final class DialSchedule {
   /** The member's URLs in the member list. */
   private List<PeerUrl> listed = List.of();
 
-  /** The URLs in the member's own handshake; they are tried after the listed ones. */
+  /** The URLs in the member's own handshake; they are tried after the URLs in the member list. */
   private List<PeerUrl> advertised = List.of();
 
   private int next;

@@ -9,10 +9,11 @@ import java.util.List;
 /**
  * The frames in one gRPC message.
  *
- * <p>A frame is the length of the rest (four bytes, big endian), its kind (one byte), for requests
- * and responses the request id (eight bytes), and the payload. When sending, each payload is copied
- * once, into the transport's buffer; when receiving, the message is one array, of which the
- * payloads are slices.
+ * <p>A frame consists of the remaining length (four bytes, big endian), the kind (one byte), the
+ * request id (eight bytes, in requests and responses only), and the payload. When sending, each
+ * payload is copied
+ * once, into the transport's buffer. When receiving, the payloads are slices of the one array that
+ * holds the message.
  */
 final class FrameBatch {
 

@@ -14,8 +14,8 @@ import java.net.InetAddress;
 /** Connects the members by gRPC. */
 public final class GrpcNetworkPlugin implements NetworkPlugin {
   /**
-   * The bytes by which a message may exceed the largest request, to hold the metadata of a log
-   * entry.
+   * The allowance for the metadata of a log entry. A message may exceed the largest request by this
+   * many bytes.
    */
   private static final int ENVELOPE_BYTES = 4 << 20;
 

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the addresses, while other
  * parts of the server start; callers are told that the member is starting. {@link #ask} works from
- * the beginning, because a joining member needs it to learn its id. Call {@link #start} once the id
+ * the beginning, because a joining member calls that method to learn its own id. Call {@link
+ * #start} once the id
  * is known, the state is recovered, and the receivers, responder, watcher, gate and description are
  * registered. The network then accepts members and connects to those named by {@link #reach}, which
  * may be called before or after the start. {@link #stop} sends what can be sent at once and closes
@@ -46,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * {@code stop} block; they must not be called on that lane.
  *
  * <p><b>Failure.</b> Stages fail with an {@link IOException} if there is no connection, the member
- * could not respond or too many requests are pending, with an {@link IllegalArgumentException} if a
+ * could not respond or too many requests are pending. They fail with an {@link
+ * IllegalArgumentException} if a
  * URL cannot be used, and with a {@link java.util.concurrent.TimeoutException} if the response did
  * not arrive in time.
  */
@@ -106,7 +108,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   }
 
   /**
-   * Listens on {@code addresses} in plain text, once.
+   * Listens on {@code addresses} in plain text. This may be called only once.
    *
    * @return the addresses bound, with their ports where 0 was requested
    * @throws IOException naming the address that cannot be bound; none is bound then
@@ -142,7 +144,8 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     start(new PeerIdentity(clusterId, memberId, incarnation, boot));
   }
 
-  /** Accepts connections of other members and connects to them, as {@code self}. */
+  /** Starts accepting connections from other members and connecting to them. This member identifies
+   * itself as {@code self}. */
   public void start(PeerIdentity self) {
     synchronized (this) {
       if (started != null) {
@@ -215,8 +218,8 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       running.execute(() -> closed.complete(null));
     });
     closed.join();
-    // A socket that is closed with unread input is reset, and the other member loses the last
-    // frames.
+    // Close the connections gracefully. Closing a socket with unread input would reset the
+    // connection, and the other member would lose the last frames.
     running.drain();
     if (listening != null) {
       listening.stop();

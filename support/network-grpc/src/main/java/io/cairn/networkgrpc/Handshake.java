@@ -12,15 +12,16 @@ import java.util.List;
  * The handshake of a member at the beginning of a stream: the opener sends one in the request
  * headers, and the acceptor in the response headers.
  *
- * <p>It begins with the newest and the oldest version that the member supports, in a format that
- * never changes; both sides then use the lower of the two newest versions. Later versions append
+ * <p>A handshake begins with the newest and the oldest version that the member supports, in a
+ * format that
+ * never changes. Both sides then use the lower of the two newest versions. Later versions append
  * their fields, which earlier versions ignore.
  *
  * @param clusterId the sender's cluster
  * @param from the sender
  * @param to the member that the sender expects to reach
  * @param incarnation the random id of the sender's data directory
- * @param boot how often that directory has been started
+ * @param boot the number of starts on that directory
  * @param urls the sender's peer URLs
  * @param evidence the history of the sender's data directory, which the other member's gate checks;
  *     empty in earlier versions

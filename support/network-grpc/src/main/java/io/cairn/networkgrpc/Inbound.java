@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream opened by an accepted member.
  *
- * <p>Batches are read only while few requests await a response and the other member keeps reading
- * the responses.
+ * <p>The stream applies backpressure. Reading pauses if too many requests await a response, or if
+ * the other member stops reading the responses.
  */
 @OnLane("peer-network")
 final class Inbound implements BatchStream.Receiver {
@@ -106,8 +106,8 @@ final class Inbound implements BatchStream.Receiver {
                   peer.id(), field("channel", channel.name()), field("error", e.reason())));
       end(Status.INVALID_ARGUMENT.withDescription(e.reason()));
     } catch (RuntimeException e) {
-      // A message that a receiver cannot process ends the stream, not the process: the sender may
-      // be faulty.
+      // If a receiver cannot process a message, close the stream but keep the process running. The
+      // fault may be the sender's.
       peer.metrics().receivedFailures.increment();
       environment
           .log()
@@ -124,7 +124,7 @@ final class Inbound implements BatchStream.Receiver {
           environment.callbacks().receiver(channel).received(peer.id(), frame.payload());
       case REQUEST -> respond(frame.id(), frame.payload());
       case PING -> {
-        // A caller that does not read gets no pong, so that pongs do not accumulate.
+        // Send a pong only if the caller is reading, so that pongs do not accumulate.
         if (stream.isWritable()) {
           BatchStream.send(stream, List.of(Frame.PONG));
         }

@@ -30,7 +30,7 @@ final class JoinCall {
   /**
    * Passes the request in {@code headers} to {@code responder}, and sends the response.
    *
-   * @param caller from the caller's verified certificate; null if there is none
+   * @param caller the identity from the caller's verified certificate; null if there is none
    */
   static void serve(
       Http2Stream stream,

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>States</caption>
  * <tr><th>from</th><th>to</th><th>because</th></tr>
- * <tr><td>idle</td><td>connecting</td><td>consensus: the address is known; others: a message waits
+ * <tr><td>idle</td><td>connecting</td><td>the address is known (consensus channel), or a message is
+ * queued (other channels)
  * </td></tr>
  * <tr><td>connecting</td><td>up</td><td>the member has sent its handshake and is accepted</td></tr>
  * <tr><td>connecting, up</td><td>pausing</td><td>the stream ended, or the member was silent for too
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>any</td><td>closed</td><td>the member was removed, or the network stops</td></tr>
  * </table>
  *
- * <p>Messages wait while the link is idle, connecting or up; while it pauses they are dropped,
+ * <p>Messages are queued while the link is idle, connecting or up. They are dropped while the link
+ * is pausing,
  * because outdated messages are useless.
  */
 @OnLane("peer-network")
@@ -141,8 +143,8 @@ final class Link {
   }
 
   /**
-   * Sets the addresses that the running member advertises. After a change of its peer URLs, it
-   * advertises the old ones until it restarts.
+   * Sets the addresses that the running member advertises. After a change of its peer URLs, the
+   * member advertises the old URLs until it restarts.
    */
   void setAdvertisedUrls(List<PeerUrl> addresses) {
     schedule.advertise(addresses);

@@ -78,8 +78,9 @@ final class NameLookup {
   }
 
   /**
-   * Passes the addresses of a URL to {@code found} within {@code timeoutNanos}: at once if the host
-   * is an IP address, otherwise after a look-up. The list is empty if the name has never resolved.
+   * Passes the addresses of a URL to {@code found} within {@code timeoutNanos}: immediately for an
+   * IP address, and after a look-up for a host name. The list is empty if the name has never
+   * resolved.
    */
   void find(PeerUrl url, long timeoutNanos, Consumer<List<InetSocketAddress>> found) {
     InetSocketAddress literal = url.literal();

@@ -70,8 +70,8 @@ final class NetworkLoop implements Lane {
   }
 
   /**
-   * Closes all connections gracefully, and waits up to a second until the other sides have closed
-   * theirs. Must not be called on the loop.
+   * Closes all connections gracefully, and waits up to a second until the peers have closed their
+   * sides. Must not be called on the loop.
    */
   void drain() {
     var _ = connections.close().awaitUninterruptibly(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
@@ -111,7 +111,7 @@ final class NetworkLoop implements Lane {
     return exit.fail("a task on lane '" + name() + "' failed", failure);
   }
 
-  /** Stops the loop, and waits until it has stopped unless called on the loop. */
+  /** Stops the loop. A caller on another thread waits until the loop has stopped. */
   void stop() {
     var end = group.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
     if (!loop.inEventLoop()) {

@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * The send queue of one link, bounded by message count and bytes.
  *
- * <p>The first message wakes the loop; further ones are only added, so that messages added together
- * need one wake-up and are sent as one batch. Messages beyond the bound are dropped, which is
- * reported once until the queue is empty again.
+ * <p>The first message wakes the loop. Further messages are only queued, so a burst needs one
+ * wake-up and is sent as one batch. Messages beyond the bound are dropped. Only the first drop is
+ * reported until the queue is empty again.
  *
  * <p><b>Threads.</b> Any thread may {@link #add}; the other methods are called by the loop alone.
  */
@@ -64,7 +64,8 @@ final class Outbox {
   }
 
   /**
-   * Removes the oldest frames, up to about {@code batchBytes} but at least one. If the queue is
+   * Removes the oldest frames, up to about {@code batchBytes} in total, and always at least one
+   * frame. If the queue is
    * empty, the next frame that is added wakes the loop again.
    */
   synchronized List<Frame> take(int batchBytes) {

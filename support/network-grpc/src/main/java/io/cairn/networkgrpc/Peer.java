@@ -36,7 +36,7 @@ final class Peer {
   /** Whether the watcher has been notified that there is no connection. */
   private boolean isLost;
 
-  /** Whether a stream is being accepted, which is not among {@link #inbounds} yet. */
+  /** Whether a stream is being accepted and has not been added to {@link #inbounds} yet. */
   private boolean isAccepting;
 
   /** Whether the member has sent anything since {@link #takeHeard}. */
@@ -49,10 +49,10 @@ final class Peer {
   private volatile @Nullable Long connectedSince;
 
   /**
-   * A member that is not connected.
+   * Creates a peer that is not connected yet.
    *
-   * @param whenUnheard called when the last stream from the member has ended, possibly several
-   *     times
+   * @param whenUnheard called when the last stream from the member has ended. It may be called more
+   * than once
    */
   Peer(long id, PeerEnvironment environment, Consumer<Peer> whenUnheard) {
     this.id = id;
@@ -154,7 +154,7 @@ final class Peer {
         .refuses(id, handshake.incarnation(), handshake.boot(), handshake.evidence());
   }
 
-  /** Called when the member has opened a stream, which was accepted. */
+  /** Called when a stream that the member opened has been accepted. */
   void accepted(Channel channel, Inbound inbound, MemberIncarnation caller) {
     isAccepting = true;
     var _ = meet(caller, null);
@@ -169,8 +169,8 @@ final class Peer {
    * Registers the current run of the member's process. Streams from before its restart are closed
    * before any message of the new run is handled.
    *
-   * @param via the link that connected to it, which stays open
-   * @return whether the run is new; the watcher has been notified then
+   * @param via the link that connected to this run. That link stays open
+   * @return whether the run is new. If so, the watcher has been notified
    */
   private boolean meet(MemberIncarnation now, @Nullable Link via) {
     MemberIncarnation before = memberIncarnation;
@@ -219,10 +219,10 @@ final class Peer {
   }
 
   /**
-   * Removes a disconnected caller that is not a known member, unless this member is still
-   * connecting back to it. The exception matters if this member has lost its data directory, which
-   * only the other members can detect. They close their connections, and report the reason when
-   * this member connects back.
+   * Removes a disconnected caller that is not a known member. The caller is kept while this member
+   * is still connecting back to it. That connection is how this member learns that its own data
+   * directory was lost. Only the other members can detect the loss. They close their connections,
+   * and report the reason when this member connects back.
    */
   private void forgetIfUnheard() {
     if (inbounds.isEmpty() && !isAccepting && !link(Channel.CONSENSUS).isConnecting()) {
@@ -275,7 +275,8 @@ final class Peer {
   }
 
   /**
-   * Notifies the watcher of lost messages: once while there is no connection, otherwise each time.
+   * Notifies the watcher of lost messages. While there is no connection, only the first loss is
+   * reported. Otherwise every loss is reported.
    */
   void lost() {
     if (connectedSince != null || !isLost) {

@@ -12,7 +12,7 @@ import io.cairn.spi.environment.TimeSource;
 /**
  * The dependencies that all peers of a started network share.
  *
- * @param rng for jitter; used on the loop alone
+ * @param rng the source of jitter; used only on the loop
  */
 record PeerEnvironment(
     PeerIdentity self,

@@ -7,6 +7,6 @@ package io.cairn.networkgrpc;
  * @param clusterId the cluster it belongs to
  * @param memberId its own id
  * @param incarnation the random id of its data directory
- * @param boot how often that directory has been started
+ * @param boot the number of starts on that directory
  */
 public record PeerIdentity(long clusterId, long memberId, long incarnation, long boot) {}

@@ -129,7 +129,7 @@ final class PeerListener {
   private final class Calls implements Endpoint.Server {
     private final Channel connection;
 
-    /** The remote address without the port, which changes with each connection. */
+    /** The remote address. The port is omitted, because it changes with each connection. */
     private final String address;
 
     /** The accepted streams that may still be open. */

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param localAddress the address that outgoing connections are bound to; null to let the system
  *     choose
  * @param messageBytesMax the largest message to send or to accept, at least 1 KiB
- * @param queueBytesMax how many bytes may wait for one channel of one member, unless a single
- *     message is larger
- * @param queueMessagesMax how many messages may wait for one channel of one member
+ * @param queueBytesMax how many bytes may be queued per member and channel. A single message may
+ * exceed this limit
+ * @param queueMessagesMax how many messages may be queued per member and channel
  * @param silenceMillis the time without a response after which the connection to a member is closed
  * @param connectionsMax the maximum number of incoming connections, at least one
  */
@@ -80,8 +80,8 @@ public record PeerNetworkOptions(
   }
 
   /**
-   * The default options: queues for a few of the largest messages, and a silence timeout of two
-   * election timeouts, but at least a second.
+   * The default options. Each queue holds a few messages of the maximum size. The silence timeout
+   * is twice the election timeout, but at least a second.
    */
   public static PeerNetworkOptions standard(
       List<String> advertisedUrls, int messageBytesMax, int electionMillis) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Bound.</b> The port does not require authentication. A connection counts as a stranger
  * unless it carries the stream of a member in the member list. Every connection is a stranger
  * during its TLS handshake. When there are too many connections, a stranger is {@link Eviction
- * evicted}. So strangers can neither keep a member out nor disconnect one.
+ * evicted}. So strangers can neither keep a member out nor disconnect a member.
  */
 @OnLane("peer-network")
 final class PeerPort {
@@ -62,9 +62,9 @@ final class PeerPort {
   private final Map<Channel, BooleanSupplier> connections = new LinkedHashMap<>();
 
   /**
-   * Guards all addresses of the member together.
+   * Creates a port whose limits are shared by all peer addresses of this member.
    *
-   * @param pages for HTTP/1.1 clients; null if they are rejected
+   * @param pages the endpoints for HTTP/1.1 clients; null to reject such clients
    */
   PeerPort(int connectionsMax, @Nullable PeerHttpEndpoints pages, EventLog log) {
     this.pages = pages;
@@ -73,7 +73,8 @@ final class PeerPort {
     this.log = new RejectionLog("peer", log);
   }
 
-  /** Counts a connection that has just been accepted, and evicts one if there are too many. */
+  /** Counts a connection that has just been accepted, and evicts a connection if there are too
+   * many. */
   void admit(Channel connection, BooleanSupplier isOfMember) {
     ConnectionMemory.prepare(
         connection); // The connection's first bytes decide whether it gets a memory account.
@@ -96,8 +97,8 @@ final class PeerPort {
   }
 
   /**
-   * A handler for one connection. The handler from {@code grpc} replaces it if the client speaks
-   * HTTP/2.
+   * Returns a handler for one connection. If the client speaks HTTP/2, that handler is replaced by
+   * the one from {@code grpc}.
    */
   ChannelHandler before(Supplier<ChannelHandler> grpc) {
     return new Guard(grpc);
@@ -109,8 +110,8 @@ final class PeerPort {
   }
 
   /**
-   * Waits for the first bytes, which distinguish members from HTTP/1.1 clients. It precedes gRPC,
-   * which would send its settings before the protocol is known.
+   * Waits for the first bytes, which distinguish members from HTTP/1.1 clients. This handler
+   * precedes gRPC, because gRPC would send its settings before the protocol is known.
    */
   private final class Guard extends ChannelInboundHandlerAdapter {
     private final Supplier<ChannelHandler> grpc;
@@ -165,7 +166,8 @@ final class PeerPort {
       }
     }
 
-    /** Serves the HTTP endpoints if the input may be HTTP/1.1, whose methods are in upper case. */
+    /** Serves the HTTP endpoints if the input may be HTTP/1.1. Such input begins with an upper-case
+     * method name. */
     private void takeOther(ChannelHandlerContext context) {
       byte begin = first.getByte(first.readerIndex());
       List<ChannelHandler> handlers =

@@ -20,7 +20,8 @@ final class PeerTable {
   /** The callers that are not in the member list, oldest first. Guarded by this. */
   private final SequencedMap<Long, Peer> unknown = new LinkedHashMap<>();
 
-  // Replaced under the lock, never changed: senders find a member without the lock.
+  // A copy-on-write array. It is replaced under the lock, so that senders can find a member without
+  // locking.
   private volatile Peer[] peers = {};
 
   /** The member with that id, if any. */
@@ -83,7 +84,7 @@ final class PeerTable {
     return List.copyOf(unknown.values());
   }
 
-  /** Removes the member permanently; the caller closes it. */
+  /** Removes the member permanently. The caller must close the returned peer. */
   synchronized @Nullable Peer forget(long id) {
     forgotten.add(id);
     unknown.remove(id);

@@ -38,7 +38,8 @@ final class PeerTls {
   }
 
   /**
-   * Requires the certificates of other members to be valid for {@code name}, whatever their hosts.
+   * Requires the certificates of other members to be valid for {@code name}, regardless of the
+   * hosts in their URLs.
    */
   void expect(String name) {
     expectedName = name;

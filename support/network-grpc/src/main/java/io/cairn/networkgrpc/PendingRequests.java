@@ -28,7 +28,8 @@ final class PendingRequests {
   }
 
   /**
-   * Sends a request on {@code link}, unless too many are pending or the link does not accept it.
+   * Sends a request on {@code link}. The request fails if too many requests are pending or the link
+   * rejects it.
    */
   void ask(Link link, Bytes request, long timeoutNanos, CompletableFuture<Bytes> response) {
     if (waiting.size() >= WAITING_MAX) {

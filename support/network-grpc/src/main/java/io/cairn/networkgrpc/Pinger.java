@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pings a member on an established stream, and reports when it stops responding. Silence is counted
+ * Pings a member on an established stream, and reports when the member stops responding. Silence is
+ * counted
  * in ticks, not in time, so that a pause of this process is not blamed on the other member.
  */
 @OnLane("peer-network")
@@ -15,9 +16,9 @@ final class Pinger {
   private static final int TICKS_OF_SILENCE = 4;
 
   /**
-   * The timeout in ticks while data from the member is arriving on other streams. It is longer,
-   * because a ping queues after large messages, which may take seconds on a slow network. Closing
-   * the connection then would lose the message each time.
+   * The timeout in ticks while data from the member is arriving on other streams. It is longer than
+   * the normal timeout, because a ping may have to wait for a large message. That message can take
+   * seconds on a slow network, and closing the connection would abort it on every attempt.
    */
   private static final int TICKS_WHILE_HEARD = 5 * TICKS_OF_SILENCE;
 

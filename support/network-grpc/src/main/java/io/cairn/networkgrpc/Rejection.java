@@ -27,7 +27,7 @@ record Rejection(Refusal refusal, String text) {
     return new HeaderField(KIND, refusal.name());
   }
 
-  /** Decodes the end of a stream; null if it was not a rejection. */
+  /** Decodes the rejection in a stream's trailers; null if they contain no rejection. */
   static @Nullable Rejection of(List<HeaderField> trailers) {
     String kind = HeaderField.find(trailers, KIND);
     if (kind == null) {
@@ -39,8 +39,8 @@ record Rejection(Refusal refusal, String text) {
         return new Rejection(refusal, text);
       }
     }
-    // A later version may have more reasons, which this version can only report. They must not
-    // count as UNWELCOME, after which a member abandons its data directory permanently.
+    // An unknown reason may come from a later version, and is only reported. It must not count as
+    // UNWELCOME, because that makes a member abandon its data directory permanently.
     return new Rejection(Refusal.UNINTELLIGIBLE, kind + ": " + text);
   }
 }

@@ -4,16 +4,17 @@
  *
  * <p>Every member opens one stream per channel to every other member, each on a separate
  * connection, so that a snapshot never delays a heartbeat. Messages go from the member that opened
- * a stream to the one that accepted it; only responses to requests and pings come back on it.
+ * a stream to the one that accepted the stream. Only the responses to requests and to pings travel
+ * in the other direction.
  *
  * <ul>
  *   <li>The opener's headers and the acceptor's headers carry a {@code Handshake}: version of the
- *       protocol, cluster, both members, incarnation and boot. {@code HandshakeValidator} checks it
- *       on both sides, and rejects it with a reason.
+ *       protocol, cluster, both members, incarnation and boot. {@code HandshakeValidator} checks
+ * the handshake on both sides, and rejects an invalid one with a reason.
  *   <li>After that, each gRPC message is a {@code FrameBatch}: frames that were queued together are
  *       sent together.
- *   <li>A {@code Link} is one outgoing stream with its bounded {@code Outbox}, and reconnects by
- *       itself; an {@code Inbound} is one accepted stream, which reads the next batch only after
+ *   <li>A {@code Link} is one outgoing stream with its bounded {@code Outbox}, and reconnects
+ * automatically. An {@code Inbound} is one accepted stream, which reads the next batch only after
  *       the previous batch has been processed.
  * </ul>
  *

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  * Builds the directory {@code cairn} of a distribution, and its archive.
  *
  * <p>One file lists the inputs of the Java runtime, and another lists the inputs of everything
- * else. Each list is written after its work is complete, and that work is skipped while the list is
+ * else. Each list is written after the corresponding build step has completed. The step is skipped
+ * while the list is
  * up to date. Whenever the jars are rewritten, the start-up cache is rebuilt too, because the JVM
  * accepts the cache only for jars of the same size and modification time.
  */
@@ -46,7 +47,7 @@ final class Assembly {
   }
 
   /**
-   * Builds what is out of date.
+   * Builds the parts that are out of date.
    *
    * @return the warnings of the training run
    */

@@ -24,10 +24,12 @@ import java.util.zip.ZipOutputStream;
  * Fills the directory {@code lib} with the jars of a distribution.
  *
  * <p>Jars are copied unchanged, except for the few that carry native libraries for many platforms.
- * Their library for this platform moves to {@code lib/native}, and the others are left out.
+ * The native library for this platform is moved to {@code lib/native}, and those for other
+ * platforms are dropped.
  */
 final class ClassPath {
-  /** The jar that the launchers name. It holds only a manifest that lists the others in order. */
+  /** The jar that the launchers name. It holds only a manifest that lists the other jars in order.
+   */
   static final String INDEX = "cairn.jar";
 
   /**

@@ -7,10 +7,11 @@ import java.util.List;
 /**
  * A jar of a distribution.
  *
- * @param classifier empty if there is none
+ * @param classifier the Maven classifier; empty if there is none
  * @param jar the file as it was published
  * @param licenses the licences that the POM declares
- * @param requiredBy the {@code group:artifact} of the library that brought this one in; empty for
+ * @param requiredBy the {@code group:artifact} of the library that pulled in this dependency; empty
+ * for
  *     the project itself
  */
 record Library(

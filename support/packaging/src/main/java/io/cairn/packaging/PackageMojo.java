@@ -56,7 +56,7 @@ public final class PackageMojo extends AbstractMojo {
   /** The JDK modules that plugins need in addition to those of the server. */
   @Parameter private List<String> modules = List.of();
 
-  /** Server options without which a member of the training run cannot start. */
+  /** Server options that the members of the training run need in order to start. */
   @Parameter private List<String> trainingArguments = List.of();
 
   @Parameter(defaultValue = "${project}", readonly = true)

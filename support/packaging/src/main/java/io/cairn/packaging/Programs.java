@@ -14,10 +14,10 @@ interface Programs {
   int MINUTES_MAX = 15;
 
   /**
-   * Runs a program to its end.
+   * Runs a program and waits for it to exit.
    *
-   * @param purpose what error messages call the run
-   * @return the lines of its output
+   * @param purpose the name of the run in error messages
+   * @return the lines of the program's output
    * @throws IOException with the output, if the program fails or hangs
    */
   List<String> run(String purpose, ProcessBuilder program) throws IOException, InterruptedException;

@@ -10,7 +10,7 @@ import java.util.List;
  * @param name the first part of the archive's file name
  * @param libraries the class path in order, beginning with the project's own jar
  * @param jdk the home directory of the JDK from which the runtime is made
- * @param modules the JDK modules that the runtime has in addition to those that the server needs
+ * @param modules the JDK modules to include in addition to those that the server needs
  * @param trainingArguments further options for the members of the training run
  * @param packager the plugin's own jar, which holds the scripts
  */

@@ -13,10 +13,10 @@ import java.util.TreeSet;
 /**
  * The Java runtime of a distribution, which {@code jlink} makes from a JDK.
  *
- * @param version such as {@code 25.0.1+8}
+ * @param version the Java version, such as {@code 25.0.1+8}
  */
 record RuntimeImage(Path jdk, String vendor, String version, SortedSet<String> modules) {
-  /** The options in {@code lib/*.options} are those of this Java release. */
+  /** The Java release for which the options in {@code lib/*.options} are written. */
   private static final int FEATURE_RELEASE = 25;
 
   /** The modules that the server, its own plugins and their libraries use. */
@@ -31,13 +31,14 @@ record RuntimeImage(Path jdk, String vendor, String version, SortedSet<String> m
           "jdk.unsupported");
 
   /**
-   * The modules of the security providers that {@code java.security} lists. If one is missing, Java
-   * searches the class path for it, and initializes BouncyCastle's provider in the process.
+   * The modules of the security providers that {@code java.security} lists. If a provider is
+   * missing, Java searches the class path for it. As a side effect, that search initializes
+   * BouncyCastle's provider.
    */
   private static final List<String> PROVIDERS =
       List.of("java.smartcardio", "java.xml.crypto", "jdk.crypto.cryptoki", "jdk.security.jgss");
 
-  /** Describes the image for a recipe. Fails if the JDK is of another release. */
+  /** Describes the image for a recipe. Fails if the JDK is not release {@link #FEATURE_RELEASE}. */
   static RuntimeImage of(Recipe recipe) throws IOException {
     Properties release = new Properties();
     try (Reader in = Files.newBufferedReader(recipe.jdk().resolve("release"))) {

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Writes the software bill of materials in CycloneDX 1.6. It has no serial number and no time, so
- * equal inputs give an equal file.
+ * Writes the software bill of materials in CycloneDX 1.6. The file has no serial number or
+ * timestamp, so it is reproducible.
  */
 final class Sbom {
   private static final String RUNTIME = "java-runtime";

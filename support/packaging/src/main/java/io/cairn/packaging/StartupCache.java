@@ -12,7 +12,7 @@ import java.util.Map;
 final class StartupCache {
   private static final String FILE = "cairn.aot";
 
-  /** The prefix of the training run's output lines that are to be shown in the build's log. */
+  /** Output lines of the training run that have this prefix are shown in the build log. */
   private static final String WARNING = "training: ";
 
   /**
@@ -38,7 +38,7 @@ final class StartupCache {
       command.addAll(arguments);
       ProcessBuilder training = new ProcessBuilder(command).directory(scratch.toFile());
       Map<String, String> environment = training.environment();
-      // The builder's own settings must not point the training run at a real cluster.
+      // Remove the user's own settings, which could point the training run at a real cluster.
       environment.keySet().removeIf(name -> name.startsWith("ETCD_"));
       environment.put("CAIRN_MAIN_CLASS", "io.cairn.training.Training");
       environment.put("CAIRN_JAVA_OPTIONS", "-XX:AOTCacheOutput=" + FILE + " " + PROFILING);

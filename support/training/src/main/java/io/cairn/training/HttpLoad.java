@@ -9,8 +9,8 @@ import java.net.Socket;
 import java.util.List;
 
 /**
- * The requests of probes, dashboards and curl. A member is not used until its first probe has
- * succeeded, and probes speak HTTP/1.1, unlike all other clients.
+ * The requests of probes, dashboards and curl. A member receives traffic only after its first probe
+ * has succeeded. Probes speak HTTP/1.1, unlike all other clients.
  */
 final class HttpLoad {
   private static final int ROUNDS = 50;

@@ -61,7 +61,7 @@ public final class Training {
     if (!training.has(Kind.CONSENSUS, "raft") && !training.canStart()) {
       System.exit(0);
     }
-    // Run through Main, so that its preparation of the process is recorded as well.
+    // Run through Main, so that the process setup in Main is recorded as well.
     Main.run(
         training.options,
         (_, _) -> {
@@ -127,7 +127,8 @@ public final class Training {
       client.run(Step.CERTIFICATES, List.of());
     }
     List<String> peers = peerUrls(tls ? "https" : "http");
-    // No member is ready until a second one runs. The first failure ends the process.
+    // Start the members concurrently, because a member becomes ready only when a second one runs.
+    // The process exits at the first failure.
     CompletionService<EmbeddedServer> starts =
         new ExecutorCompletionService<>(task -> Thread.ofPlatform().start(task));
     for (int i = 0; i < MEMBERS; i++) {
@@ -154,7 +155,8 @@ public final class Training {
             .collect(Collectors.joining(",", "--initial-cluster=", "")));
   }
 
-  /** Picks ports that are free now, because the members must know them before any is bound. */
+  /** Picks ports that are free now, because the members must know all ports before any port is
+   * bound. */
   private static List<String> peerUrls(String scheme) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     try {

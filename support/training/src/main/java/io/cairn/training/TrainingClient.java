@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The client of the training run. Each line of its input names a step and the client URLs of
- * members. It writes one byte after each step, and exits at the end of its input.
+ * members. The client writes one byte after each step, and exits at the end of its input.
  */
 final class TrainingClient {
   static final int DONE = '.';
@@ -27,7 +27,7 @@ final class TrainingClient {
     CLUSTER,
     /** Sends requests to a single, initially empty member, and leaves many keys there. */
     WRITES,
-    /** Reads those keys from a member that was restarted. */
+    /** Reads the keys of {@link #WRITES} from a member that was restarted. */
     READS,
     /** Sends requests over HTTP/1.1. */
     HTTP

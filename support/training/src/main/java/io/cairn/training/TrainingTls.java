@@ -25,7 +25,7 @@ final class TrainingTls {
     ca.issue("training", List.of(Connections.HOST), Purpose.MEMBER, 1).write(CERTIFICATE, KEY);
   }
 
-  /** Returns the options of a member that requires certificates of clients and peers. */
+  /** Returns the options of a member that requires certificates from clients and peers. */
   static List<String> options() {
     List<String> options = new ArrayList<>();
     options.add("--listen-client-urls=https://" + Connections.HOST + ":0");

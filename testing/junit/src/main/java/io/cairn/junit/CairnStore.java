@@ -28,9 +28,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <caption>Where the annotation can be placed</caption>
  *   <tr><th>on</th><th>provides</th></tr>
  *   <tr><td>a test class</td><td>one store per test, for the parameters of test and
- *       lifecycle methods. Nested classes inherit it unless they are annotated</td></tr>
+ *       lifecycle methods. Nested classes inherit the annotation unless they have their
+ * own</td></tr>
  *   <tr><td>a field</td><td>a store for the field and for the parameters of the class; all
- *       tests of the class share it if the field is static</td></tr>
+ *       tests of the class share the store if the field is static</td></tr>
  *   <tr><td>a parameter</td><td>a separate store for this parameter</td></tr>
  * </table>
  *
@@ -44,7 +45,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <tr><td>{@code io.etcd.jetcd.Client}</td><td>a jetcd client, if jetcd is on the class path</td></tr>
  * </table>
  *
- * <p>Each field or parameter gets a new client. It is closed after the test, or after the class if
+ * <p>Each field or parameter gets a new client. The client is closed after the test, or after the
+ * class if
  * the class requested it.
  *
  * <p>A failed test prints the recent requests of its store. Tests may run in parallel.

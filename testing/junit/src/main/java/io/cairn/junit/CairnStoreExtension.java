@@ -29,8 +29,8 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
  * Starts stores when a test first asks for them, and closes them after the test or class.
  *
  * <p>This extension uses only what JUnit 5 and JUnit 6 have in common, and nothing that is
- * deprecated in either version. JUnit creates one instance per test class, whose tests may run in
- * parallel, so all state is kept in JUnit's contexts.
+ * deprecated in either version. JUnit creates one instance per test class, and the tests of a class
+ * may run in parallel. All state is therefore kept in JUnit's contexts.
  */
 final class CairnStoreExtension
     implements AfterAllCallback,
@@ -55,7 +55,8 @@ final class CairnStoreExtension
   /** A client that must be closed before its store. */
   private record Connected(TestStore store, AutoCloseable client) {}
 
-  /** The stores of one test or class, by the element that requested them, and their clients. */
+  /** The stores and clients of one test or class. The stores are keyed by the element that
+   * requested them. */
   private static final class Stores {
     private final Map<AnnotatedElement, TestStore> started = new LinkedHashMap<>();
     private final List<Connected> clients = new ArrayList<>();
@@ -100,7 +101,8 @@ final class CairnStoreExtension
     }
   }
 
-  /** Sets the fields of {@code instance}, or static fields if it is null. */
+  /** Sets the fields of {@code instance}. If {@code instance} is null, this sets the static fields.
+   */
   private static void inject(
       ExtensionContext context, List<Field> fields, @Nullable Object instance) {
     for (Field field : fields) {
@@ -230,7 +232,8 @@ final class CairnStoreExtension
   }
 
   private static Stores storesOf(ExtensionContext context) {
-    // A look-up also searches the parent contexts, so the key is this context's unique id.
+    // Use this context's unique id as the key. Otherwise the look-up could find the stores of a
+    // parent context.
     String key = context.getUniqueId();
     ExtensionContext.Store kept = context.getStore(NAMESPACE);
     synchronized (CairnStoreExtension.class) {

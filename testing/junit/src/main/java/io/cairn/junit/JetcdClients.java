@@ -11,7 +11,7 @@ import java.net.URI;
 final class JetcdClients {
   private JetcdClients() {}
 
-  /** A client of all members, which is closed before the store. */
+  /** Creates a client that connects to all members. The client is closed before the store. */
   static Object connect(TestStore store) {
     Client client = Client.builder().endpoints(store.endpoints().toArray(new URI[0])).build();
     store.closeFirst(client);

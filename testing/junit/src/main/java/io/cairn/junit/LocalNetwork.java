@@ -30,7 +30,7 @@ final class LocalNetwork {
   /** The maximum number of messages in flight from one member to another; further ones are lost. */
   private static final int IN_FLIGHT_MAX = 4096;
 
-  // Guarded by this, which is also held while connections are opened or closed.
+  // Guarded by this. The lock is also held while connections are opened or closed.
   private final Map<Long, Endpoint> endpoints = new TreeMap<>();
   private Set<Long> separated = Set.of();
 
@@ -100,7 +100,7 @@ final class LocalNetwork {
     }
   }
 
-  /** Creates an endpoint for one run of a member. It is not open yet. */
+  /** Creates an endpoint for one run of a member. The endpoint is not open yet. */
   Endpoint endpoint(long member, long incarnation, long boot, Scheduler scheduler) {
     return new Endpoint(member, incarnation, boot, scheduler);
   }

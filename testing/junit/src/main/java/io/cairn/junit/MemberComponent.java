@@ -26,7 +26,7 @@ interface MemberComponent {
 
   Authenticator authenticator();
 
-  /** The transport, which opens no port until it is requested and started. */
+  /** The transport. It opens a port only when it is requested and started. */
   Provider<GrpcTransport> transport();
 
   /** Creates the component for one run of a member. */

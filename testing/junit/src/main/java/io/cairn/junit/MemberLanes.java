@@ -62,7 +62,8 @@ final class MemberLanes implements AutoCloseable {
     awaitUnlessClosed(done);
   }
 
-  /** Waits for {@code done}, or until a task fails, because no lane runs tasks after that. */
+  /** Waits until {@code done} is released or a task fails. After a failure, the lanes run no more
+   * tasks. */
   private void awaitUnlessClosed(CountDownLatch done) {
     try {
       while (!closed && !done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -108,8 +109,8 @@ final class MemberLanes implements AutoCloseable {
   private final class QueueLane implements Lane {
     private final String name;
     private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
-    // The number of submitted tasks that have not finished. The thread that raises it from 0 starts
-    // the lane's thread.
+    // The number of submitted tasks that have not finished. The thread that raises the count from 0
+    // starts the lane's thread.
     private final AtomicInteger unfinished = new AtomicInteger();
 
     private QueueLane(String name) {

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The storage engines of one member, which keep their content on the heap while the member is
- * restarted, as files would.
+ * The storage engines of one member. Their content is kept on the heap and survives a restart of
+ * the member, as files would.
  */
 @ThreadSafe
 final class RestartableEngines {
@@ -50,7 +50,7 @@ final class RestartableEngines {
     return new Opened(engine);
   }
 
-  /** A handle to an engine. Closing it keeps the engine's content. */
+  /** A handle to an engine. Closing the handle preserves the engine's content. */
   private record Opened(StorageEngine engine) implements StorageEngine {
     @Override
     public StorageView view() {

@@ -44,10 +44,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a test's store: the server's own kernel, consensus and transport. It keeps its
+ * One member of a test's store: the server's own kernel, consensus and transport. The member keeps
+ * its
  * files and its port while it is stopped.
  *
- * <p><b>Threads.</b> It is started and stopped under its lock; everything else may be called by any
+ * <p><b>Threads.</b> Starting and stopping hold the member's lock. All other methods may be called
+ * by any
  * thread.
  */
 final class StoreMember {
@@ -299,7 +301,8 @@ final class StoreMember {
   }
 
   /**
-   * Stops the member as if its process had exited: connections break at once, stored data stays.
+   * Stops the member as if its process had exited. Connections break immediately, and stored data
+   * is kept.
    */
   synchronized void stop() {
     Running now = running;

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock that follows real time, and that the test can also advance. Timers that become due when
- * it is advanced run at once, in order.
+ * A clock that follows real time, and that the test can also advance. Advancing the clock
+ * immediately fires the timers that become due, in order.
  */
 @ThreadSafe
 final class TestClock implements TimeSource, AutoCloseable {
@@ -36,7 +36,8 @@ final class TestClock implements TimeSource, AutoCloseable {
 
   private long numbers;
 
-  /** The real time of the next alarm, relative to the origin; the maximum if there is no alarm. */
+  /** The real time of the next alarm, relative to the origin; {@link Long#MAX_VALUE} if there is no
+   * alarm. */
   private long alarmIn = Long.MAX_VALUE;
 
   private @Nullable Future<?> alarm;
@@ -60,7 +61,7 @@ final class TestClock implements TimeSource, AutoCloseable {
     return System.currentTimeMillis() + advancedNanos / 1_000_000;
   }
 
-  /** A frozen view of this clock, which moves only when the test advances it. */
+  /** A frozen view of this clock. The view moves only when the test advances the clock. */
   TimeSource frozen() {
     return new TimeSource() {
       @Override
@@ -87,7 +88,8 @@ final class TestClock implements TimeSource, AutoCloseable {
     }
   }
 
-  /** Advances the clock. Tasks that become due have been submitted to their lanes on return. */
+  /** Advances the clock. Tasks that become due are submitted to their lanes before this method
+   * returns. */
   void advance(long nanos) {
     synchronized (this) {
       advancedNanos += nanos;

@@ -48,9 +48,10 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Advance time</b> with {@link #advance}. Leases expire only through this method, unless
  *       {@link CairnStore#realTime} is set.
  *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
- *       #slowDisk} and {@link #cutWatches}, each of which waits until the store serves requests
+ *       #slowDisk} and {@link #cutWatches}. Each of these methods waits until the store serves
+ * requests
  *       again, unless the fault prevents that. {@link #heal} undoes all faults.
- *   <li><b>Inspect</b> its requests and responses with {@link #seen}.
+ *   <li><b>Inspect</b> the store's requests and responses with {@link #seen}.
  * </ul>
  *
  * <p>Members are numbered from 1. <b>Threads.</b> Any.
@@ -131,8 +132,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Waits for a leader, and then until the given members serve requests, unless they are
-   * partitioned.
+   * Waits for a leader, and then until the given members serve requests. Members that cannot reach
+   * a majority are skipped.
    */
   private void awaitServing(List<StoreMember> started) {
     if (hasMajority()) {
@@ -160,12 +161,13 @@ public final class TestStore implements AutoCloseable {
     return members.stream().map(member -> endpoint(member.number())).toList();
   }
 
-  /** Creates a client that sends its requests to the leader. It is closed with the store. */
+  /** Creates a client that sends its requests to the leader. The client is closed with the store.
+   */
   public CairnClient newClient() {
     return newClient(service);
   }
 
-  /** Creates a client of one member, like that of an application that embeds the member. */
+  /** Creates a client of one member, as an application that embeds the member would. */
   public CairnClient newClient(int member) {
     return newClient(service(member));
   }
@@ -242,7 +244,7 @@ public final class TestStore implements AutoCloseable {
     time.advance(duration.toNanos());
     StoreMember leader = findLeader();
     while (leader != null && expireLeases(leader)) {
-      // One pass revokes only a limited number of leases.
+      // Repeat, because one pass revokes only a limited number of leases.
     }
   }
 
@@ -298,7 +300,7 @@ public final class TestStore implements AutoCloseable {
 
   /**
    * Stops the leader as if its process had been killed, and returns when another member leads.
-   * {@link #heal} starts it again.
+   * {@link #heal} restarts the stopped member.
    *
    * @return the number of the former leader
    * @throws IllegalStateException if the others would not form a majority
@@ -458,8 +460,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Returns a leader that can reach a majority and is followed by all members that it can reach.
-   * Returns null if there is no such leader.
+   * Returns the established leader, or null if there is none. The leader must reach a majority, and
+   * every member that it reaches must follow it.
    */
   private @Nullable StoreMember findLeader() {
     for (StoreMember member : members) {

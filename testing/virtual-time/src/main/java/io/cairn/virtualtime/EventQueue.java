@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * All future events, ordered by virtual time and, within one instant, by the order in which they
  * were scheduled. Time passes only from event to event.
  *
- * <p>An event may {@link #elapse take time}: events that it schedules afterwards happen later. That
+ * <p>An event may {@link #elapse take time}, which delays any events that it schedules afterwards.
+ * That
  * is how a slow disk delays the steps after a sync, although the call returns at once.
  *
  * <p>Every event is folded into a {@link #hash}, which shows whether two runs are equal.
@@ -26,7 +27,7 @@ public final class EventQueue {
    */
   private static final long ORIGIN_NANOS = 1_000_000_000;
 
-  /** The heap size below which cancelled events are not removed. */
+  /** The minimum heap size at which cancelled events are removed. */
   private static final int SWEPT_FROM = 256;
 
   /** An event that has not happened yet. */
@@ -80,7 +81,8 @@ public final class EventQueue {
     return nowNanos + elapsedNanos;
   }
 
-  /** The time at which the running event began. Its effects are visible from that time on. */
+  /** The time at which the running event began. The event's effects are visible from that time on.
+   */
   public long eventTime() {
     return nowNanos;
   }
@@ -156,7 +158,7 @@ public final class EventQueue {
     }
   }
 
-  /** Runs all events up to {@code untilNanos}, which is the current time afterwards. */
+  /** Runs all events up to {@code untilNanos}, and advances the clock to that time. */
   public void runUntil(long untilNanos) {
     while (size > 0 && moments[0] <= untilNanos) {
       runNext();
@@ -181,7 +183,7 @@ public final class EventQueue {
     count++;
     note(event.what);
     task.run();
-    // The time that an event takes delays its own effects, not those of other events.
+    // An event's duration delays only that event's own effects.
     elapsedNanos = 0;
     return true;
   }

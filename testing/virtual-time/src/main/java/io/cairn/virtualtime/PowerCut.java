@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.virtualtime;
 
-/** Thrown by a disk without power, to stop the process that uses it. */
+/** Thrown by a disk that has lost power. The error stops the process that uses the disk. */
 public final class PowerCut extends Error {
   private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * An in-memory disk that tracks which content is durable. There are two kinds of power failures:
- * {@link #afterPowerCut} loses everything that was not synced, which the disk contract allows;
+ * {@link #afterPowerCut} loses everything that was not synced, which the disk contract allows.
  * {@link #powerCut} keeps a random subset of the unsynced sectors and a random prefix of the
  * unsynced directory changes. A process exit alone loses nothing.
  */
@@ -216,7 +216,7 @@ public final class VirtualDisk implements Disk {
     }
   }
 
-  /** A directory exists while it has files. */
+  /** Does nothing, because a directory exists implicitly while it has files. */
   @Override
   public void createDirectories(String path) {}
 

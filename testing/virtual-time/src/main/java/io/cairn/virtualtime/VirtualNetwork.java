@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network in memory. Messages between two members on one channel arrive in order, late or not at
- * all; links can be cut, and a restarted member gets no messages sent to its former run.
+ * An in-memory network. Messages between two members on one channel may be delayed or lost, but are
+ * never reordered. Links can be cut. A restarted member does not receive messages that were sent to
+ * its previous run.
  */
 public final class VirtualNetwork {
   private static final long MILLI = 1_000_000;
@@ -88,7 +89,7 @@ public final class VirtualNetwork {
     return endpoint(member, 0, 0);
   }
 
-  /** The endpoint of a member, which replaces that of its former run. */
+  /** Creates the endpoint of a member. It replaces the endpoint of the member's previous run. */
   public Endpoint endpoint(long member, long incarnation, long boot) {
     Endpoint earlier = endpoints.get(member);
     if (earlier != null) {

@@ -19,8 +19,8 @@ public final class VirtualObjectStore implements ObjectStore {
   @FunctionalInterface
   public interface Faults {
     /**
-     * Called with {@code put}, {@code get}, {@code list} or {@code delete} before the operation,
-     * and with {@code stored} after a put has taken effect.
+     * Called before each operation, with {@code step} set to {@code put}, {@code get}, {@code list}
+     * or {@code delete}. Also called with {@code stored} after a put has taken effect.
      */
     void at(String step, String name) throws IOException;
   }

@@ -15,19 +15,20 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock and the lanes of a test. Tasks run on the test's thread while it advances time; other
+ * The clock and the lanes of a test. Tasks run on the test's thread while the test advances time;
+ * other
  * threads may submit tasks.
  *
  * <p>Without a seed, tasks run in the order in which they were submitted and take no time. With a
- * seed, each task takes time (longest on the log lane, which waits for a disk), and lanes run in
- * any order relative to each other.
+ * seed, each task takes time, and the lanes interleave in any order. Tasks take longest on the log
+ * lane, which waits for a disk.
  */
 @ThreadSafe
 public final class VirtualTime implements Scheduler, TimeSource {
   private static final long MILLI = 1_000_000;
   private static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
 
-  /** The initial time, which is negative, as {@link System#nanoTime} may be. */
+  /** The initial time. It is negative, because {@link System#nanoTime} can be negative too. */
   private static final long ORIGIN_NANOS = -6_000_000_000L;
 
   private final EventQueue queue = new EventQueue();
@@ -108,8 +109,8 @@ public final class VirtualTime implements Scheduler, TimeSource {
   }
 
   /**
-   * Advances time until a condition holds or {@code millisMax} have passed. Returns whether it
-   * holds.
+   * Advances time until a condition holds or {@code millisMax} have passed. Returns whether the
+   * condition holds.
    */
   public boolean runUntil(BooleanSupplier condition, long millisMax) {
     long until = nanos() + millisMax * MILLI;
@@ -160,7 +161,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return List.copyOf(lanes);
   }
 
-  /** Thrown when a process exits by itself, after its {@link Life} has ended. */
+  /** Thrown when a process terminates itself. Its {@link Life} has already ended at that point. */
   public static final class MemberEnded extends Error {
     private static final long serialVersionUID = 1L;
   }

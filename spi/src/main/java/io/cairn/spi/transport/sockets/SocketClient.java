@@ -64,8 +64,8 @@ public final class SocketClient {
 
   /**
    * The bytes of the request. A read fails if the request exceeds the size limit or the client's
-   * memory limit. Use {@link InputStream#readNBytes(int)} for a length that the client has sent,
-   * because it allocates memory only as bytes arrive.
+   * memory limit. If the client supplied the length, read with {@link InputStream#readNBytes(int)}.
+   * That method allocates memory only as bytes arrive.
    */
   public InputStream input() {
     return input;

@@ -19,7 +19,8 @@ public final class GrpcHeaders {
   private static final int HTTP_OK = 200;
 
   /**
-   * The limit of a status message. A message may quote the request, and clients accept 8 KiB of
+   * The maximum length of a status message. A message may quote the request, and clients accept
+   * only 8 KiB of
    * trailers.
    */
   private static final int MESSAGE_CHARS_MAX = 7 << 10;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The received data of a stream, starting at the prefix of a message. It stays outside the heap
- * until a message is taken. The owner of the buffer limits its size through the flow-control
+ * until a message is taken. The owner limits the buffer's size through the flow-control
  * window.
  */
 @OnLane("event loop of the connection")
@@ -32,7 +32,8 @@ public final class MessageBuffer {
     this.allocator = allocator;
   }
 
-  /** Writes a message of {@code length} bytes, which {@code content} appends to its argument. */
+  /** Writes a message of {@code length} bytes. {@code content} must append these bytes to the
+   * buffer that it is given. */
   public static void send(Http2Stream stream, int length, Consumer<ByteBuf> content) {
     int bytes = Math.addExact(PREFIX_BYTES, length);
     ByteBuf shared = stream.tryWrite(bytes);
@@ -44,8 +45,8 @@ public final class MessageBuffer {
   }
 
   /**
-   * Returns the message in {@code data} if that is exactly one uncompressed message and this buffer
-   * is empty; otherwise null. Most frames qualify, and need not be added.
+   * A fast path that avoids buffering for most frames. If this buffer is empty and {@code data} is
+   * exactly one uncompressed message, returns that message. Otherwise returns null.
    */
   public @Nullable Bytes bypass(Bytes data) {
     byte[] bytes = data.array();
@@ -66,8 +67,8 @@ public final class MessageBuffer {
     if (!data.isEmpty()) {
       held = held == null ? allocator.directBuffer(data.length()) : held.discardSomeReadBytes();
       if (held.writableBytes() < data.length()) {
-        // Grow the buffer explicitly, because Netty would double its capacity and the client is
-        // charged for that.
+        // Grow the buffer explicitly. Netty would double the capacity, and the client is charged
+        // for the capacity.
         int needed = held.writerIndex() + data.length();
         held.capacity(needed + needed / 4);
       }
@@ -75,7 +76,8 @@ public final class MessageBuffer {
     }
   }
 
-  /** Whether no message has begun. The methods for the first message require a non-empty buffer. */
+  /** Whether the buffer holds no data. The methods that access the first message require a
+   * non-empty buffer. */
   public boolean isEmpty() {
     return held == null;
   }
@@ -110,17 +112,18 @@ public final class MessageBuffer {
     held().ensureWritable(Math.toIntExact(missing()));
   }
 
-  /** The first message, which is complete; valid until this buffer changes. */
+  /** Returns the first message, which must be complete. The result is valid until this buffer
+   * changes. */
   public ByteBuf content() {
     return held().slice(held().readerIndex() + PREFIX_BYTES, (int) length());
   }
 
-  /** The first message, which is complete, on the heap. */
+  /** Copies the first message to the heap. The message must be complete. */
   public Bytes copy() {
     return Bytes.of(ByteBufUtil.getBytes(content()));
   }
 
-  /** Removes the first message, which is complete. */
+  /** Removes the first message, which must be complete. */
   public void remove() {
     ByteBuf rest = held().skipBytes(PREFIX_BYTES + (int) length());
     // Copy the rest, so that a few bytes do not keep the buffer of a large message alive.

@@ -2,7 +2,7 @@
 /**
  * How gRPC uses a stream of HTTP/2: its headers, and the prefixes of its messages.
  *
- * <p>It must never know a service or look inside a message. Start reading at {@link
+ * <p>This package must never depend on a service or look inside a message. Start reading at {@link
  * io.cairn.http2.grpc.MessageBuffer}.
  */
 @NullMarked

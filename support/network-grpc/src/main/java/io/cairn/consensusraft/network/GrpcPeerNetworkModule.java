@@ -7,7 +7,8 @@ import dagger.Module;
  * The former name of {@link io.cairn.networkgrpc.GrpcPeerNetworkModule}, kept for existing
  * distributions. New distributions list that module.
  *
- * <p>Not annotated as deprecated: a distribution whose compiler refuses warnings must still build.
+ * <p>This type is not marked as deprecated, because distributions that treat warnings as errors
+ * must still build.
  */
 @Module(includes = io.cairn.networkgrpc.GrpcPeerNetworkModule.class)
 public interface GrpcPeerNetworkModule {}
