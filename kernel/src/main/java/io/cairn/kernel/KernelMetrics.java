@@ -24,7 +24,8 @@ import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.KeyRange;
 
 /**
- * Reports the metrics of a kernel under etcd's names. The values are read from its components at
+ * Reports the metrics of a kernel under etcd's names. The values are read from the kernel's
+ * components at
  * each scrape.
  */
 @ThreadSafe

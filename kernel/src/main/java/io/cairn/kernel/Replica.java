@@ -41,9 +41,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's copy of the replicated state: recovered from the engine, changed by applying
- * entries, flushed to the engine, compacted, and exchanged with other members. It does not handle
- * requests of clients.
+ * This member's copy of the replicated state. The replica recovers the state from the engine,
+ * applies entries, flushes the changes, compacts the history, and exchanges snapshots with other
+ * members. It does not handle client requests.
  */
 @ThreadSafe
 final class Replica implements AutoCloseable {
@@ -101,8 +101,8 @@ final class Replica implements AutoCloseable {
     Scheduler scheduler = environment.scheduler();
     this.cache = cache;
     this.readLanes = new ReadLanes(scheduler);
-    // A member without access control cannot apply the entries of the level ACCESS_CONTROL, so it
-    // supports only the levels below it.
+    // A member without access control supports only the feature levels below ACCESS_CONTROL,
+    // because it cannot apply that level's entries.
     this.members =
         new MemberRegistry(
             parts.access().isManageable() ? FeatureLevel.NEWEST : FeatureLevel.ACCESS_CONTROL - 1);

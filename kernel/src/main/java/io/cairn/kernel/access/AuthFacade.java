@@ -60,8 +60,8 @@ public final class AuthFacade implements AuthService {
     this.access = access;
     this.authenticator = authenticator;
     this.log = new AuthLog(context.log());
-    // The queue gets 1/512 of the heap, derived from the value cache's budget of a quarter of the
-    // heap.
+    // The queue gets 1/512 of the heap. The size is derived from the value cache's budget, which is
+    // a quarter of the heap.
     this.loginQueue = new LoginQueue(context.options().memory().cacheBytes() / 128);
   }
 
@@ -137,8 +137,8 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Checks a refused caller again after a read barrier, because authentication may just have been
-   * disabled.
+   * Checks the caller's credentials. A failed check is repeated after a read barrier, because
+   * authentication may just have been disabled.
    */
   @Override
   public CompletableFuture<?> authorizeLargeRequest(Caller caller) {
@@ -299,7 +299,7 @@ public final class AuthFacade implements AuthService {
             StoreFutures.relay(
                 context.proposer().propose(new Command.Auth(request), identity, caller), applied));
     if (denial != null) {
-      // A command that is about to be denied must not hold memory that administrators need.
+      // The command will be denied, so release its memory now. Administrators may need that memory.
       release.run();
     }
     return StoreFutures.then(

@@ -10,7 +10,8 @@ import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** Logs the changes of users and roles that went through this member, with etcd's messages. */
+/** Logs the user and role changes that were requested through this member. The messages are the
+ * same as etcd's. */
 @ThreadSafe
 final class AuthLog {
   private final EventLog log;

@@ -14,14 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits how many logins replicate their token at a time; the others wait in order.
  *
- * <p>After an election all clients may log in at once. Proposed together, a thousand tokens would
- * fill the batches that also carry the puts of other clients, and each put would take as long as
- * all of them.
+ * <p>After an election all clients may log in at once. If a thousand tokens were proposed together,
+ * they would fill the batches that also carry other clients' puts. Each put would then take as long
+ * as all the logins together.
  */
 @ThreadSafe
 final class LoginQueue {
   /**
-   * The maximum number of logins in flight. They add little to other traffic, and the limit still
+   * The maximum number of logins in flight. This many logins add little to other traffic, and the
+   * limit still
    * permits thousands of logins a second.
    */
   static final int RUNNING_MAX = 16;
@@ -47,7 +48,7 @@ final class LoginQueue {
    * Runs {@code login} when it reaches the head of the queue, unless the client's call has ended by
    * then.
    *
-   * @param requestBytes the memory of the name and password
+   * @param requestBytes the memory used by the user name and password
    */
   <R> CompletableFuture<R> run(
       Caller caller, long requestBytes, Supplier<CompletableFuture<R>> login) {

@@ -20,7 +20,8 @@ import java.util.function.ToLongFunction;
  * so the member with the least memory decides.
  *
  * <p>The other members are asked for their limits every five seconds while this member receives
- * writes. The last response of a member counts until the member is removed, because that member
+ * writes. A member's last reported limits stay in force until the member is removed, because that
+ * member
  * must be able to catch up after an outage. A member that has never responded, such as one of an
  * older release, is ignored.
  */

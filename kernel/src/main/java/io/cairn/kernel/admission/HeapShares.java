@@ -6,7 +6,8 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.ClientMemory;
 
 /**
- * Divides a part of the heap among three consumers whose limits together exceed that part.
+ * Divides a part of the heap among three consumers by priority. The sum of their limits exceeds
+ * that part.
  *
  * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
  * second: once leases and users take more than half of the client limit, that limit shrinks, down
@@ -27,7 +28,8 @@ public final class HeapShares {
   // Written by the lane that publishes states, and read by the threads that charge clients.
   private volatile long stateBytes;
 
-  /** Takes control of the limit of {@code clients}. Its current limit becomes the maximum. */
+  /** Takes over managing the memory limit of {@code clients}. The limit will never exceed its
+   * current value. */
   public HeapShares(ClientMemory clients, ValueCache cache) {
     this.clients = clients;
     this.cache = cache;

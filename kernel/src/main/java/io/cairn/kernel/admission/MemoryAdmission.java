@@ -29,8 +29,9 @@ import java.util.concurrent.atomic.LongAdder;
  * raised: writes resume as soon as there is memory again.
  *
  * <p>A compaction keeps the tombstones of its own revision. After "delete everything, then compact"
- * they would fill the index until the next compaction, and that compaction requires a newer
- * revision, which only a put can create. To let that put through, such tombstones count with only a
+ * those tombstones would fill the index until the next compaction. That compaction requires a newer
+ * revision, which only a put can create. To let that put through, such tombstones are counted at
+ * only a
  * quarter of their size.
  */
 @ThreadSafe
@@ -65,7 +66,8 @@ public final class MemoryAdmission {
   // Written by the background lane and read by requests.
   private volatile Tombstones tombstones = new Tombstones(-1, 0);
 
-  /** Subscribes to published states, so it must be created before the first entry is applied. */
+  /** Creates the admission check and subscribes to published states. Call this constructor before
+   * the first entry is applied. */
   public MemoryAdmission(ServiceContext context, PeerCalls calls) {
     this.context = context;
     this.own =
@@ -97,7 +99,8 @@ public final class MemoryAdmission {
     return own;
   }
 
-  /** An estimate of the most bytes that an operation adds to the key index, ignoring deletions. */
+  /** Estimates the maximum number of bytes that an operation adds to the key index. Deletions are
+   * ignored. */
   public static long cost(Operation operation) {
     return switch (operation) {
       case PutRequest put -> KeyIndex.bytesOfKey(put.key().length()) * (put.lease() == 0 ? 1 : 2);

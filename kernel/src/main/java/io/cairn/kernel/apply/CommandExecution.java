@@ -43,8 +43,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes or refuses each command, as a function of the entry and the state after earlier entries
- * only. Alarms are checked first, then permissions, then the conditions of the operation.
+ * Executes or refuses each command. The outcome depends only on the entry and on the state that
+ * earlier entries produced. Alarms are checked first, then permissions, then the conditions of the
+ * operation.
  */
 @OnLane("apply")
 final class CommandExecution {
@@ -67,7 +68,7 @@ final class CommandExecution {
    * @param entry the command's entry; its index and term are known to every member
    * @param mutations receives the rows to store in addition to the key space
    * @return the result
-   * @throws StoreException if the command is refused, in which case it has changed nothing
+   * @throws StoreException if the command is refused, in which case nothing has changed
    */
   Object execute(
       Command<?> command, Identity identity, CommittedEntry entry, List<Mutation> mutations) {
@@ -94,8 +95,8 @@ final class CommandExecution {
       }
       case Compaction(var compaction) -> {
         refuseWhileCorrupt();
-        // The member's own compactions have no identity. Anonymous clients were checked before
-        // their compactions were proposed.
+        // Skip the permission check for an anonymous compaction. Either a member started it
+        // automatically, or the client was checked before the proposal.
         if (!identity.equals(Identity.ANONYMOUS)) {
           refuse(Permissions.rejectionToAdminister(registries.access().view(), identity));
         }

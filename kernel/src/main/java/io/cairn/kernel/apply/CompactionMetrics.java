@@ -38,8 +38,8 @@ final class CompactionMetrics {
   }
 
   /**
-   * Records that applying has been blocked since {@code begunNanos}, while one batch of compacted
-   * records was freed.
+   * Records the pause for freeing one batch of compacted records. Applying was blocked from {@code
+   * begunNanos} until now.
    */
   void paused(long begunNanos) {
     pauses.record(time.nanos() - begunNanos);

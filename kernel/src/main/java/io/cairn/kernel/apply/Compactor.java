@@ -22,19 +22,21 @@ import org.jspecify.annotations.Nullable;
  * of entries.
  *
  * <p>A piece delays applying for a fraction of a millisecond. On an idle member there is no pause
- * between pieces. While writes arrive, records are freed 25% faster than they are written, and no
- * faster. Freeing a record costs the engine about a tenth of what a put costs the whole member, so
- * a higher rate would slow writes. This rate suffices even if every write is followed by a
+ * between pieces. While writes arrive, compaction is throttled to 125% of the write rate. Freeing a
+ * record costs the engine about a tenth of what a put costs the whole member, so
+ * a higher rate would slow writes. The throttled rate suffices even if every write is followed by a
  * compaction. While a client waits for a physical compaction, records are freed at least as fast as
  * in etcd, and records that stay are skipped quickly. When the engine falls behind, compaction
  * waits for it.
  *
  * <p>If the compact revision is raised during a pass over the index, the new value is used only by
  * the next pass; otherwise frequent compactions would keep any pass from reaching the end. Records
- * that responses in progress are reading are left for a later pass ({@link RevisionPins}). When a
+ * that are pinned by a response in progress are left for a later pass ({@link RevisionPins}). When
+ * a
  * pass has freed anything, a durability barrier follows soon, so that the engine can return the
  * space even without further writes. The progress of compaction is local, and applying never
- * depends on it; a member that was stopped meanwhile starts again at the compact revision.
+ * depends on it. A member that was stopped during a pass starts the compaction again after its
+ * restart.
  */
 @ThreadSafe
 public final class Compactor {
@@ -67,7 +69,7 @@ public final class Compactor {
    */
   private static final int QUIET_PAUSES = 50;
 
-  /** The number of changes waiting for the engine at which compaction pauses. */
+  /** Compaction pauses when this many changes are waiting for the engine. */
   private static final long QUEUED_MAX = 50_000;
 
   /** The pause when all remaining records of a pass are pinned by responses in progress. */
@@ -97,8 +99,8 @@ public final class Compactor {
   private AppliedCompaction.Witness witness = applied -> CompletableFuture.completedFuture(null);
 
   /**
-   * The revision up to which records may be freed, because the witness has been notified of their
-   * compaction.
+   * Records may be freed up to this revision. The witness has already been notified of the
+   * compaction to this revision.
    */
   private long witnessed = -1;
 
@@ -107,8 +109,8 @@ public final class Compactor {
   private int quietPauses;
 
   /**
-   * How many records may be freed now. It is negative after a piece has freed too many, until later
-   * pauses have paid off the excess.
+   * How many records may be freed now. The value becomes negative if a piece frees too many. Later
+   * pauses make up for the excess.
    */
   private long allowance;
 
@@ -314,7 +316,8 @@ public final class Compactor {
 
   /**
    * Returns whether there have been no writes for several pauses. If there were recent writes, this
-   * method raises the number of records that may be freed. One pause without writes is not enough,
+   * method raises the number of records that may be freed. A single pause without writes does not
+   * count as idle,
    * because the writers may just be waiting for a CPU.
    */
   private boolean isIdle(ReplicatedState state, long freedMin) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 public final class Compares {
   /**
-   * The maximum number of records that are read at a time. Applying waits for them on every member.
+   * The maximum number of records that are read at a time. The read blocks applying on every
+   * member.
    * One batched lookup is much faster than several single ones, but each record may be very large.
    */
   static final int READ_AT_ONCE = 16;

@@ -50,10 +50,10 @@ final class HistoryPart {
   }
 
   /**
-   * Loads the remaining revisions and completes the partition. All earlier parts are complete, and
-   * no other part is loading.
+   * Loads the remaining revisions and completes the partition. All earlier parts must be complete,
+   * and no other part may be loading.
    *
-   * @param witness receives keys and contents
+   * @param witness receives the key and the content of each record
    */
   void load(StorageView view, BiConsumer<Bytes, Bytes> witness) {
     try (partition) {
@@ -64,8 +64,8 @@ final class HistoryPart {
   }
 
   /**
-   * Loads some of the revisions before {@code until}: at most about {@code bytesMax} bytes. The
-   * conditions of {@link #load} apply.
+   * Loads the next batch of revisions before {@code until}, up to about {@code bytesMax} bytes. The
+   * preconditions of {@link #load} apply.
    */
   void loadSome(StorageView view, Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {
     if (loader.isCrowded()) {

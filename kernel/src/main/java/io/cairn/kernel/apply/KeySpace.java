@@ -38,8 +38,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space as it is being written: one entry at a time between {@link #begin} and {@link
- * #end}, all of whose changes share one revision.
+ * The writable key space. Entries are applied one at a time, each between {@link #begin} and {@link
+ * #end}. All changes of an entry share one revision.
  *
  * <p>The changes of an entry are the same on every member. The reads for its response (ranges, and
  * the previous values of deleted keys) are made only on the member whose client waits for the
@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("apply")
 public final class KeySpace {
   /**
-   * The number of records that are read before memory is reserved, because only reading reveals
-   * their sizes.
+   * The number of records per read. Memory is reserved after each read, because the sizes of the
+   * records are unknown until then.
    */
   private static final int READ_AT_ONCE = 16;
 
@@ -87,7 +87,7 @@ public final class KeySpace {
   private int nextSub;
 
   /**
-   * The memory for the response of the entry; null if no client waits for it, or the memory is
+   * The memory reservation for the entry's response; null if no client is waiting or the memory is
    * exhausted.
    */
   private @Nullable AnswerRoom room;
@@ -130,7 +130,8 @@ public final class KeySpace {
     compactRevision = atFloor;
   }
 
-  /** The revision before the entry that is being applied, or after the last one. */
+  /** The revision after the last completed entry. It excludes the changes of an entry that is being
+   * applied. */
   long revision() {
     return revision;
   }
@@ -149,7 +150,8 @@ public final class KeySpace {
   }
 
   /**
-   * The previous compact revision, if it was raised since this key space was created or restarted.
+   * The compact revision before the latest compaction. The value is valid only if a compaction was
+   * applied since this key space was created or restarted.
    */
   long formerCompactRevision() {
     return formerCompactRevision;
@@ -158,7 +160,8 @@ public final class KeySpace {
   /**
    * Begins an entry.
    *
-   * @param responseRoom the memory for its response, null if no client waits for it
+   * @param responseRoom the memory reservation for the entry's response; null if no client is
+   * waiting
    */
   void begin(@Nullable AnswerRoom responseRoom) {
     InvariantViolation.check(
@@ -169,9 +172,9 @@ public final class KeySpace {
   }
 
   /**
-   * Ends the entry; its revision is consumed if it has changed anything.
+   * Ends the entry. The revision advances only if the entry has changed something.
    *
-   * @return whether there was memory for all reads of its response
+   * @return whether there was memory for all reads that the response needs
    */
   boolean end() {
     if (flushedAhead) {
@@ -199,8 +202,8 @@ public final class KeySpace {
   }
 
   /**
-   * Throws the reason why a put cannot be executed, if any; changes nothing. The lease is checked
-   * first.
+   * Validates a put without changing anything, and throws if the put cannot be executed. The lease
+   * is checked first.
    */
   void check(PutRequest put) {
     checkLease(put);
@@ -292,7 +295,7 @@ public final class KeySpace {
         }
         deleted += keys.size();
         // The last key of this batch has been deleted, so the next scan can start there without
-        // finding it again.
+        // returning that key again.
         keys = firstKeys(new KeyRange(keys.getLast(), range.end()));
       }
     }
@@ -351,7 +354,7 @@ public final class KeySpace {
   }
 
   /**
-   * Reads a range for the entry's response; returns an empty result if no client waits for it.
+   * Reads a range for the entry's response; returns an empty result if no client is waiting.
    * Throws if the revision cannot be read.
    */
   RangeResult read(RangeRequest range, ResponseHeader header) {
@@ -461,8 +464,8 @@ public final class KeySpace {
   }
 
   /**
-   * Reads a record from the engine that is not published yet but has already left the recent log;
-   * see {@link #makeRoom}.
+   * Reads an unpublished record from the engine. This is needed if the record has already left the
+   * recent log; see {@link #makeRoom}.
    */
   private @Nullable Bytes flushedAhead(long main, int sub) {
     @Nullable Bytes[] found = new Bytes[1];

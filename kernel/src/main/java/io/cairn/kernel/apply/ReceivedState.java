@@ -4,11 +4,12 @@ package io.cairn.kernel.apply;
 import io.cairn.kernel.state.StateStore;
 
 /**
- * A complete snapshot from another member. It is durable alongside the current state.
+ * A complete snapshot from another member. It is stored durably alongside the current state.
  *
  * @param store the store that holds the snapshot
- * @param point its position in the log
- * @param registries its registries; access control is read from the store when the snapshot is
+ * @param point the snapshot's position in the log
+ * @param registries the snapshot's registries; access control is read from the store when the
+ * snapshot is
  *     installed
  */
 public record ReceivedState(

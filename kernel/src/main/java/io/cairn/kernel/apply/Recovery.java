@@ -68,10 +68,12 @@ public final class Recovery {
   private record Ahead(IndexLoader loader, HistoryPart part) {}
 
   /**
-   * A recovery that loads into {@code index} and {@code registries}, both empty. An index that is
-   * already published at the engine's revision was loaded from an image; no records are read then.
+   * Creates a recovery that fills {@code index} and {@code registries}. Both must be empty, unless
+   * the index was loaded from an image. Such an index is already published at the engine's
+   * revision, so no records are read.
    *
-   * @param lanes load parts while the caller waits; without any, the caller's thread loads
+   * @param lanes the lanes that load parts of the history while the caller waits. If there are
+   * none, the caller's thread loads
    *     everything
    */
   public Recovery(
@@ -86,11 +88,12 @@ public final class Recovery {
   }
 
   /**
-   * Reads some records while others are still being written to the engine, so that {@link #run} has
-   * less to do. This requires a recovery without lanes, and records that are written in order and
-   * never removed. When writing ends, no record may be newer than the engine's stored revision.
+   * Reads the next batch of records while later records are still being written to the engine, so
+   * that {@link #run} has
+   * less to do. The recovery must have no lanes. Records must be written in order and never
+   * removed. When writing ends, no record may be newer than the engine's stored revision.
    *
-   * @param bytesMax the most bytes to read, but at least one record; the next call continues
+   * @param bytesMax the size limit of the batch; at least one record is read
    * @param witness the same witness as for {@link #run(BiConsumer)}
    */
   public void readAhead(Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {

@@ -52,8 +52,9 @@ import org.jspecify.annotations.Nullable;
  * The state machine: applies entries to the private key space and the registries, publishes the new
  * state, passes the changes to the flusher, and then completes the proposals.
  *
- * <p>The apply lane owns all data that this class changes. Physical compaction, which trims the
- * private index between two batches, is the only other writer; a lock keeps the two apart ({@link
+ * <p>The apply lane owns all data that this class changes. The only other writer is physical
+ * compaction, which trims the private index between batches. A lock serializes the two writers
+ * ({@link
  * #trim}).
  */
 @OnLane("apply")
@@ -91,7 +92,8 @@ public final class ReplicatedState implements StateMachine {
   private final ProposalTraces traces;
   private final ChangeJournal journal;
 
-  // Guarded by this: held while a batch is applied or a piece of the index is trimmed.
+  // Guarded by this object's lock, which is held while a batch is applied or a piece of the index
+  // is trimmed.
   private StateStore store;
   private @Nullable IndexCompaction trimming;
   private List<Mutation> mutations = new ArrayList<>();
@@ -215,8 +217,8 @@ public final class ReplicatedState implements StateMachine {
 
   /**
    * Replaces the current state by a received snapshot (C15). Readers see either the old or the new
-   * state, because all of it becomes visible with the published state: keys, recent records and
-   * engine. The former store is retired; the caller closes it after its last use.
+   * state, because the keys, the recent records and the engine are published atomically. The former
+   * store is retired; the caller closes it after its last use.
    *
    * @return the former store
    */
@@ -292,7 +294,8 @@ public final class ReplicatedState implements StateMachine {
     return keys.revision();
   }
 
-  /** Starts to trim the index to {@code compactRevision}. It is not called on the apply lane. */
+  /** Starts to trim the index to {@code compactRevision}. This method runs outside the apply lane.
+   */
   synchronized IndexCompaction beginTrim(long compactRevision) {
     IndexCompaction begun = store.index().writer().compaction(compactRevision);
     trimming = begun;
@@ -300,15 +303,16 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /**
-   * Whether {@code compaction} can continue, which requires that it is the latest compaction and
-   * belongs to the current state.
+   * Whether {@code compaction} can continue. It must be the latest compaction and belong to the
+   * current state.
    */
   synchronized boolean isTrimming(IndexCompaction compaction) {
     return compaction == trimming;
   }
 
   /**
-   * Trims a piece of the index and passes the deletions to the flusher. It is not called on the
+   * Trims a piece of the index and passes the deletions to the flusher. This method runs outside
+   * the
    * apply lane.
    *
    * @return true if there is more to do, or if a snapshot was installed meanwhile; false if the

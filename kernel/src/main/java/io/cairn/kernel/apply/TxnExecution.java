@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Executes a transaction with writes, in three passes as in etcd: all comparisons are evaluated on
- * the state before the transaction; then the operations to execute are checked, so that either all
- * or none take effect; then they are executed.
+ * Executes a transaction with writes, in three passes as in etcd. The first pass evaluates all
+ * comparisons on the state before the transaction. The second validates the selected operations, so
+ * that either all or none take effect. The third executes them.
  */
 @OnLane("apply")
 final class TxnExecution {
@@ -78,7 +78,8 @@ final class TxnExecution {
   }
 
   /**
-   * Checks a revision with a quirk of etcd: here a negative revision does not mean the latest
+   * Checks a revision. The check reproduces a quirk of etcd: here a negative revision does not mean
+   * the latest
    * revision, and is compared like any other number.
    */
   private void checkRevision(long revision) {

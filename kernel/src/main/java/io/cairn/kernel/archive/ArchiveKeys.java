@@ -92,16 +92,16 @@ public final class ArchiveKeys {
   }
 
   /**
-   * Returns these keys for an archive that also has unencrypted objects from before encryption was
-   * enabled.
+   * Returns a key set that also accepts unencrypted objects. An archive has such objects if
+   * encryption was enabled after archiving began.
    */
   public ArchiveKeys withUnencrypted() {
     return new ArchiveKeys(keys, true);
   }
 
   /**
-   * Returns only the current encryption key, which decrypts exactly the objects that it has
-   * encrypted.
+   * Returns a key set with only the current encryption key. The result can read only the objects
+   * that were encrypted with that key.
    */
   public ArchiveKeys withoutOlderKeys() {
     return keys.isEmpty() ? this : new ArchiveKeys(keys.subList(0, 1), false);

@@ -13,7 +13,7 @@ public final class DamagedObjectException extends IOException {
    * Creates an exception.
    *
    * @param object the name in the object store
-   * @param problem completes a sentence whose subject is the object
+   * @param problem what is wrong, worded to follow the object's name in a sentence
    */
   public DamagedObjectException(String object, String problem) {
     super("object '" + object + "' " + problem);

@@ -17,14 +17,15 @@ public sealed interface Item {
   record RowChange(Mutation mutation) implements Item {}
 
   /**
-   * Marks that the preceding items lead to {@code point}, which the cluster had reached at the time
-   * {@code millis}.
+   * Marks that replaying the preceding items produces the state at {@code point}. The cluster had
+   * reached that point at the time {@code millis}.
    */
   record Reached(Point point, long millis, long compactRevision) implements Item {}
 
-  /** A part of a snapshot, as members send it to each other. */
+  /** A part of a snapshot, in the format that members send to each other. */
   record SnapshotPart(Bytes part) implements Item {}
 
-  /** The only item in the final object of a base: the number of its parts that hold records. */
+  /** The number of a base's parts that hold records. This is the only item in the base's final
+   * object. */
   record RecordParts(int count) implements Item {}
 }

@@ -55,7 +55,7 @@ public final class ItemFormat {
   }
 
   /**
-   * Reads the next item, which shares the array of the content.
+   * Reads the next item without copying. The item shares the array of {@code in}.
    *
    * @throws IllegalArgumentException if the content is malformed
    */

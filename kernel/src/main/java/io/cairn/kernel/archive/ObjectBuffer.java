@@ -21,7 +21,8 @@ final class ObjectBuffer {
   private byte[] array = new byte[INITIAL_BYTES];
   private int end = START;
 
-  /** Creates a buffer that grows beyond {@code usualBytesMax} only as far as one item needs. */
+  /** Creates a buffer. It grows beyond {@code usualBytesMax} only as much as is needed to fit an
+   * item. */
   ObjectBuffer(int usualBytesMax) {
     this.usualBytesMax = usualBytesMax;
   }
@@ -54,7 +55,8 @@ final class ObjectBuffer {
     end = START;
   }
 
-  /** Clears the buffer without reusing its array, which an abandoned upload may still read. */
+  /** Clears the buffer and drops its array. The array must not be reused, because an abandoned
+   * upload may still be reading it. */
   void release() {
     array = new byte[INITIAL_BYTES];
     clear();

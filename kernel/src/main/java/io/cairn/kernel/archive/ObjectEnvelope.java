@@ -15,7 +15,7 @@ import javax.crypto.spec.GCMParameterSpec;
 /**
  * The header and trailer around the content of an object. The header holds the name of the object
  * and the length of the content. The trailer is a checksum or an AES-GCM tag, and covers the header
- * too. So a reader can tell a truncated, an altered and a misplaced object apart.
+ * too. So a reader can distinguish between truncated, altered and misplaced objects.
  */
 final class ObjectEnvelope {
   /** The space that {@link #seal} needs before the content. */
@@ -35,7 +35,8 @@ final class ObjectEnvelope {
   private static final int FIXED_BYTES = 36;
 
   /**
-   * The bytes that one call encrypts. Java uses the processor's AES-GCM instructions only in
+   * The number of bytes encrypted per call to the cipher. Java uses the processor's AES-GCM
+   * instructions only in
    * methods that are called often, so one call for a whole object is twenty times slower.
    */
   private static final int SLICE_BYTES = 4 << 10;

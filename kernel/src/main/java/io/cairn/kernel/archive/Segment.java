@@ -113,12 +113,13 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
         + kind.name().toLowerCase(Locale.ROOT);
   }
 
-  /** The name of the part with that number; the number {@link #parts} is the final object. */
+  /** The name of the part with that number. Passing {@link #parts} gives the name of the final
+   * object. */
   public String objectName(int number) {
     return number < parts ? id.partName(number) : name();
   }
 
-  /** Whether this delta leads from the state at {@code point} to a later one. */
+  /** Whether this delta can be applied to the state at {@code point} and produces a later state. */
   public boolean continues(Point point) {
     return from.index() <= point.index() && point.index() < to.index();
   }

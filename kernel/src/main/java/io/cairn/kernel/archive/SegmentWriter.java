@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Uploads segments, one after the other, through one buffer.
  *
  * <p><b>Blocking.</b> {@link #uploadPart} and {@link #finish} block on the object store.
- * <b>Failure.</b> After either has failed, the caller repeats that call or begins another segment.
+ * <b>Failure.</b> If either method fails, the caller must repeat that call or begin another
+ * segment.
  */
 @OnLane("owner")
 public final class SegmentWriter {
@@ -37,7 +38,7 @@ public final class SegmentWriter {
     this.buffer = new ObjectBuffer(objectBytes);
   }
 
-  /** Begins a segment at the time {@code millis}, and drops an unfinished one. */
+  /** Begins a segment at the time {@code millis}, and discards any unfinished segment. */
   public void begin(long millis) {
     id = new Segment.Id(millis, rng.next());
     parts = 0;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The end of a timeline's deltas. A new leader continues there if the deltas are a part of its own
  * history.
  *
- * <p>The deltas may belong to a different history if the leader's data is a copy, or if its log has
- * lost entries in a fail-over of the database. Such a cluster reuses revisions, so comparing
+ * <p>The deltas may belong to a different history if the leader's data is a copy, or if a database
+ * failover has lost entries of the log. Such a cluster reuses revisions, so comparing
  * revision numbers is not enough.
  *
  * @param delta the newest delta, or null if there is none

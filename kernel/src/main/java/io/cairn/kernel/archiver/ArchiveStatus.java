@@ -107,7 +107,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * Records that the deltas end at {@code point}, and hold everything that was applied before
+   * Records that the deltas end at {@code point}. The deltas hold everything that was applied
+   * before
    * {@code millis}.
    */
   synchronized void shipped(Point point, long millis) {
@@ -129,8 +130,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * Records that a listing has found {@code base}, which leads to the delta that ends at {@code
-   * point}.
+   * Records that a listing has found {@code base}, and an unbroken chain of deltas from that base
+   * to {@code point}.
    */
   synchronized void based(Segment base, Point point) {
     baseMillis = base.millis();
@@ -140,7 +141,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     }
   }
 
-  /** Records that a listing has found no base that leads to the newest delta. */
+  /** Records that a listing has found no base with an unbroken chain of deltas up to the newest
+   * delta. */
   synchronized void unbased() {
     basedIndex = Long.MAX_VALUE;
   }

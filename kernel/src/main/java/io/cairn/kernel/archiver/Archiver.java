@@ -57,7 +57,8 @@ public final class Archiver {
 
   /**
    * Uploads the entries that have been applied so far, without retrying, and stops. The stage
-   * completes on a lane. It takes as long as the object store does, so callers limit their wait.
+   * completes on a lane. A slow object store delays the stage, so callers should wait with a
+   * timeout.
    */
   public CompletionStage<Void> stop() {
     CompletableFuture<Void> done = new CompletableFuture<>();

@@ -25,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  * Uploads bases and deletes expired objects, so that the archive stays restorable, quick to
  * restore, and bounded in size.
  *
- * <p>It decides from a listing of the archive alone, so it also notices objects that have
- * disappeared. It uploads a base if no complete base with the current encryption key leads to the
- * newest delta, if the deltas since the base take much longer to restore than a new base, or if the
- * base is old and the store has changed.
+ * <p>Decisions are based only on a listing of the archive, so this class also notices objects that
+ * have
+ * disappeared. The archive needs a complete base that uses the current encryption key and has an
+ * unbroken chain of deltas up to the newest delta. A base is uploaded if there is no such base. A
+ * base is also uploaded if the deltas take much longer to restore than a new base would, or if the
+ * existing base is old and the store has changed.
  */
 @OnLane("archive-base")
 final class BaseKeeper {
@@ -77,7 +79,8 @@ final class BaseKeeper {
     return delta.bytes() + Scale.bytes(REQUEST_BYTES);
   }
 
-  /** The total restore cost of new deltas, in bytes, after which {@link #wake} should be called. */
+  /** Returns how often {@link #wake} should be called: whenever the restore cost of new deltas adds
+   * up to this many bytes. */
   static long costBetweenSurveys() {
     return Scale.bytes(COST_MIN) / 4;
   }
@@ -92,8 +95,8 @@ final class BaseKeeper {
   }
 
   /**
-   * Stops. The parts of an unfinished base are deleted by a later retention pass. Any thread may
-   * call it.
+   * Stops this keeper. Any thread may call this method. A later retention pass deletes the parts of
+   * an unfinished base.
    */
   void end() {
     worker.end();
@@ -168,8 +171,8 @@ final class BaseKeeper {
     BaseUpload begun =
         new BaseUpload(sources, new SegmentWriter(timeline, options.objectBytes(), rng));
     upload = begun;
-    // The engine must have reached the start of the deltas, or there would be a gap between the
-    // base and the deltas.
+    // Flush first, so that the engine reaches the start of the deltas. Otherwise there would be a
+    // gap between the base and the deltas.
     Worker.Step step = () -> continueBase(begun);
     worker.when(sources.flushed().flush(), step, step);
   }
@@ -205,7 +208,8 @@ final class BaseKeeper {
   }
 
   /**
-   * Deletes some expired objects, and returns whether more may remain. After a failure, the next
+   * Deletes a batch of expired objects, and returns whether more may remain. After a failure, the
+   * next
    * survey tries again.
    */
   private boolean expire(List<Segment> bases) {

@@ -93,7 +93,8 @@ final class BaseUpload implements AutoCloseable {
         && sources.context().time().nanos() - progressNanos < Scale.nanos(RETRY_NANOS_MAX);
   }
 
-  /** Abandons the base because of {@code failure}, and tries to free the space of its parts. */
+  /** Abandons the base because of {@code failure}, and tries to delete the parts that were already
+   * uploaded. */
   void abandon(Exception failure) {
     close();
     try {
@@ -126,7 +127,7 @@ final class BaseUpload implements AutoCloseable {
     }
     Bytes present = Objects.requireNonNull(part);
     if (SnapshotReader.isRecordPart(present)) {
-      // The snapshot's state is fixed when its last part with records is read.
+      // The snapshot's state is fixed when the last part that contains records is read.
       millis = sources.wallMillis();
     } else if (recordParts < 0) {
       firstLaterPart = present;

@@ -177,8 +177,8 @@ final class DeltaShipper {
   }
 
   /**
-   * Uploads a jump, which is a delta with all leases and users of the engine, and with the records
-   * up to the engine's applied index.
+   * Uploads a jump. A jump is a delta that contains all of the engine's leases and users, and the
+   * records up to the engine's applied index.
    */
   private @Nullable Segment jump(Segment last) throws IOException {
     long millis = Math.max(sources.wallMillis(), last.millis());

@@ -21,9 +21,9 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies consecutive records into a delta, from the recent log if it still has them and otherwise
- * from the engine. It delays compaction, for a bounded time, until the records are archived. No
- * view is open during an upload.
+ * Copies consecutive records into a delta. Records are read from the recent log if possible, and
+ * otherwise from the engine. The feed delays compaction until the records are archived, but only
+ * for a limited time. No view is open during an upload.
  */
 @OnLane("archive")
 final class RecordFeed implements AutoCloseable {
@@ -68,7 +68,7 @@ final class RecordFeed implements AutoCloseable {
     this.pin = sources.pins().pinAll(this::heldNanosMax);
   }
 
-  /** Continues after {@code revision}, and lets compaction free the records up to it. */
+  /** Continues after {@code revision}, and lets compaction free the records up to that revision. */
   void resumeAfter(long revision) {
     main = revision;
     sub = ALL;

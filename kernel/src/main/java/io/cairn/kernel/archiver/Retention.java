@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes the objects of a timeline that no restore within the retention period needs. It keeps the
- * newest complete base from before the period, and everything after that base.
+ * Deletes a timeline's expired objects. Restores within the retention period need the newest
+ * complete base from before the period, and everything after that base. Those objects are kept.
  */
 @OnLane("archive-base")
 final class Retention {
   private static final int DELETIONS_MAX = 2000;
 
   /**
-   * A part whose segment has no final object is deleted if its upload began at least this long
-   * before the upload of the oldest retained base. The margin covers slow uploads and clock skew
-   * between members.
+   * The grace period for orphaned parts, whose segment has no final object. An orphan is deleted if
+   * its upload began at least this long before the upload of the oldest retained base. The margin
+   * covers slow uploads and clock skew between members.
    */
   private static final long ORPHAN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -45,9 +45,9 @@ final class Retention {
   }
 
   /**
-   * Deletes some expired objects, and returns whether more may remain.
+   * Deletes a batch of expired objects, and returns whether more may remain.
    *
-   * @param bases all bases, by index
+   * @param bases all bases, sorted by index
    * @param horizonMillis the beginning of the retention period
    */
   boolean deleteSome(List<Segment> bases, long horizonMillis) throws IOException {
@@ -86,7 +86,7 @@ final class Retention {
     return deltas.size() > limit;
   }
 
-  /** Deletes objects of a directory whose names begin with a time before {@code millis}. */
+  /** Deletes the objects in {@code directory} whose name prefix is a time before {@code millis}. */
   private boolean deleteBefore(String directory, long millis) throws IOException {
     int limit = Scale.count(DELETIONS_MAX);
     String end = directory + Segment.timeText(millis);
@@ -99,7 +99,8 @@ final class Retention {
     return names.size() == limit;
   }
 
-  /** Deletes the final object first, so that a reader never finds a segment without its parts. */
+  /** Deletes a segment. The final object is deleted first, so that every segment that a reader
+   * finds is complete. */
   private void delete(Segment segment) throws IOException {
     for (int number = segment.parts(); number >= 0; number--) {
       timeline.delete(segment.objectName(number));

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the steps of one activity on a lane, for one term of leadership. At most one step is
- * scheduled at a time. A step that fails is reported and repeated after a growing delay.
+ * scheduled at a time. A step that fails is reported and retried with backoff.
  */
 @OnLane("archive or archive-base")
 final class Worker {
@@ -33,7 +33,7 @@ final class Worker {
   private Scheduler.Cancellable timer = () -> {};
   private long retryNanos = RETRY_NANOS_MIN;
 
-  // Any thread may end the worker. A step that is running then continues to its end.
+  // Set by any thread to stop the worker. A step that is already running still completes.
   private volatile boolean ended;
 
   Worker(ArchiveSources sources, Lane lane, ArchiveStatus status, ArchiveStatus.Activity activity) {
@@ -49,7 +49,7 @@ final class Worker {
     timer = sources.context().scheduler().after(delayNanos, lane, () -> run(step));
   }
 
-  /** Runs {@code next} when {@code stage} has succeeded, or {@code retry} if it has failed. */
+  /** Runs {@code next} if {@code stage} succeeds, and {@code retry} if the stage fails. */
   void when(CompletionStage<?> stage, Step next, Step retry) {
     timer.cancel();
     var _ =
@@ -94,7 +94,7 @@ final class Worker {
     status.succeeded(activity);
   }
 
-  /** Runs no further steps. Any thread may call it. */
+  /** Stops the worker, so that no further step runs. Any thread may call this method. */
   void end() {
     ended = true;
   }

@@ -4,11 +4,12 @@
  *
  * <p>The archiver uploads the changes that entries have made, not the requests. Only applied
  * entries are archived, and all members apply the same entries. So two leaders that upload
- * overlapping ranges do no harm, and nothing is executed at a restore.
+ * overlapping ranges do no harm, and a restore executes no requests.
  *
  * <p>The lane {@code archive} uploads deltas, and the lane {@code archive-base} uploads bases and
  * deletes expired objects. Both only read the member's state, so no request waits for the object
- * store. Nothing is queued while the store is unavailable. The archiver later catches up from the
+ * store. Nothing is queued while the object store is unavailable. The archiver later catches up
+ * from the
  * recent log, the engine and the change journal, or records a gap.
  *
  * <p>Start at {@link io.cairn.kernel.archiver.Archiver}.

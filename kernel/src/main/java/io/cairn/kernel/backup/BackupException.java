@@ -4,7 +4,7 @@ package io.cairn.kernel.backup;
 import java.io.IOException;
 
 /**
- * A file is not a usable backup: it is truncated, damaged, or something else. The message is one
+ * Thrown if a file is truncated, damaged, or not a backup at all. The message is one
  * line that says what is wrong, where, and what to do.
  */
 public final class BackupException extends IOException {

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
  * The entries of a bucket.
  *
  * @param name the bucket's name
- * @param entries opens a cursor over them; all cursors return the same entries, in ascending order
+ * @param entries opens a cursor over the entries; all cursors return the same entries, in ascending
+ * order
  */
 public record BucketSource(Bytes name, Supplier<Cursor> entries) {}

@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lays out one bucket: takes its entries in ascending order and writes leaves and branches as they
- * fill, children before parents, so that no more than one page per level is held.
+ * Builds the tree of one bucket from entries in ascending order. Leaves and branches are written as
+ * they fill, children before parents. So at most one page per level is held in memory.
  *
- * <p>A branch never has a single child, because bbolt cannot merge such a branch when entries are
+ * <p>Every branch has at least two children, because bbolt cannot merge a single-child branch when
+ * entries are
  * deleted later. So the last child of a full branch moves to the next branch, which then starts
  * with two children.
  */
@@ -42,8 +43,8 @@ final class BucketTree {
   }
 
   /**
-   * Adds an entry, whose key is greater than all earlier ones. Keeps both slices until their page
-   * is written.
+   * Adds an entry. The key must be greater than all earlier keys. The key and the value are
+   * retained until their page is written.
    */
   void add(Bytes key, Bytes value) {
     long size = Pages.leafBytes(key, value);

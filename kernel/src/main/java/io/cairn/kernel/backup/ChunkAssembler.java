@@ -16,8 +16,8 @@ final class ChunkAssembler implements PageOutput {
   static final int CHUNK_BYTES = 32 * 1024;
 
   private final MessageDigest digest = sha256();
-  // The completed chunks. Each step of the writer fills the queue, which is drained before the next
-  // step, so it holds at most one step's output plus one record.
+  // The queue of completed chunks. It is drained before each step of the writer, so it holds at
+  // most one step's output plus one record.
   private final ArrayDeque<Bytes> ready = new ArrayDeque<>();
   private byte[] filling = new byte[CHUNK_BYTES];
   private int filled;

@@ -12,9 +12,10 @@ public interface DatabaseBytes {
   long size() throws IOException;
 
   /**
-   * Fills {@code target} with the bytes from {@code at} on, which must all exist.
+   * Fills {@code target} with the bytes that start at offset {@code at}. The whole range must be
+   * within the file.
    *
-   * @throws IOException if they cannot be read, or the file has become shorter
+   * @throws IOException if the bytes cannot be read, or the file has become shorter
    */
   void read(long at, ByteBuffer target) throws IOException;
 }

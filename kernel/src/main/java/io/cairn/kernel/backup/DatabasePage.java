@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A leaf or a branch of a database that is read. Its content is untrusted: every offset and length
+ * A leaf or a branch of a database that is being read. The page's content is untrusted: every
+ * offset and length
  * is checked against the page, and every page number against the database.
  *
  * <p>The elements are held in memory, with as much of the page as fits into {@link #HELD_BYTES};

@@ -19,10 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Reads a backup written by Cairn or etcd: a bbolt database, followed by its SHA-256 if it was
- * saved over the network.
+ * Reads a backup written by Cairn or etcd: a bbolt database, followed by its SHA-256 if the backup
+ * was saved over the network.
  *
- * <p>Reads page by page in ascending order of keys, whatever the size; see {@link BucketEntries}.
+ * <p>A file of any size is read one page at a time, in ascending key order; see {@link
+ * BucketEntries}.
  * <b>Failure.</b> {@link BackupException} for a file that is not such a database or is damaged;
  * another {@link IOException} if it cannot be read.
  */
@@ -62,7 +63,7 @@ public final class DatabaseReader {
   }
 
   /**
-   * Opens a file after checking the digest that follows it.
+   * Opens a file after checking the digest at its end.
    *
    * @throws BackupException if the digest is wrong or missing
    */
@@ -176,8 +177,8 @@ public final class DatabaseReader {
   /** Returns the valid meta page with the higher transaction number. */
   private static Pages.Meta newest(DatabaseBytes file, long content) throws IOException {
     List<Pages.Meta> valid = new ArrayList<>();
-    // The second meta page is one page after the first. The page size is unknown if the first is
-    // invalid, so try all sizes.
+    // The second meta page is one page after the first. The page size is unknown if the first meta
+    // page is invalid, so try all sizes.
     for (long at = 0; at <= PAGE_BYTES_MAX; at = Math.max(PAGE_BYTES_MIN, at * 2)) {
       if (at + Pages.HEADER_BYTES + Pages.META_BYTES <= content) {
         ByteBuffer page = read(file, at, Pages.HEADER_BYTES + Pages.META_BYTES);

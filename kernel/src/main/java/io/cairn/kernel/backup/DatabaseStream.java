@@ -43,8 +43,8 @@ public final class DatabaseStream implements BackupStream {
   /**
    * Creates the stream of a database with the buckets {@code sources}, which are sorted by name.
    *
-   * @param view the source of the entries; belongs to the stream from now on
-   * @param lane the lane that reads them
+   * @param view the source of the entries; the stream takes ownership of the view
+   * @param lane the lane that reads the entries
    * @param failures reports why reading has failed, and returns the refusal that the client gets
    * @param onEnd runs on the lane when the view has been closed
    */

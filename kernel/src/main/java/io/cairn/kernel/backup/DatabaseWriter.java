@@ -27,7 +27,8 @@ final class DatabaseWriter implements AutoCloseable {
   private @Nullable BucketTree tree;
   private @Nullable Cursor entries;
 
-  /** Creates a writer that writes {@code sources}, whose names ascend, to {@code out}. */
+  /** Creates a writer that writes {@code sources} to {@code out}. The sources must be sorted by
+   * name. */
   DatabaseWriter(List<BucketSource> sources, PageOutput out) {
     this.sources = sources;
     this.out = out;
@@ -58,7 +59,7 @@ final class DatabaseWriter implements AutoCloseable {
         tree = new BucketTree(measured ? out : PageOutput.NONE, nextPage);
         entries = sources.get(buckets.size()).entries().get();
       } else if (from.next()) {
-        // Call each accessor once: every call copies the entry, and most also verify it.
+        // Call each accessor once: every call copies the entry, and most calls also verify it.
         Bytes key = from.key();
         Bytes value = from.value();
         into.add(key, value);

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A page is 4096 bytes, or a multiple of that if its content does not fit ("overflow" counts the
  * additional pages). It begins with its number (8 bytes), its type (2), how many elements it has
  * (2) and the overflow (4). Pages 0 and 1 are meta pages; the valid one with the higher transaction
- * number counts. A leaf has one element of 16 bytes per entry (flags, offset from the element to
+ * number is used. A leaf has one element of 16 bytes per entry (flags, offset from the element to
  * the key, length of key, length of value; 4 bytes each), then keys and values. A branch has one
  * element of 16 bytes per child (offset of the key, length of key, 4 bytes each; page number, 8),
- * then the keys, each the first of its child.
+ * then the first key of each child.
  *
  * <p>The entries of the root are the buckets, marked by flag 1. Each maps the bucket's name to the
  * page number of the bucket's own root and a sequence number (8 bytes each). A bucket whose root is
@@ -55,7 +55,7 @@ final class Pages {
 
   private Pages() {}
 
-  /** A named bucket and the page of its root, 0 for an empty one. */
+  /** A bucket's name and root page. The root page is 0 if the bucket is empty. */
   record Bucket(Bytes name, long rootPage) {}
 
   /** An entry of a branch: a child page and the first key in that page's subtree. */
@@ -66,7 +66,7 @@ final class Pages {
    *
    * @param root the page of the root
    * @param end the number after the last page
-   * @param transaction the number of the transaction that wrote it
+   * @param transaction the number of the transaction that wrote the meta page
    */
   record Meta(int pageBytes, long root, long end, long transaction) {}
 

@@ -41,7 +41,7 @@ public final class AttributesPublisher {
   private boolean stopped;
 
   /**
-   * Publishes on {@code lane}.
+   * Creates a publisher that runs on {@code lane}.
    *
    * @param knowsCluster whether this member has a list of members, for log messages
    * @param unreached describes the members without a connection, for log messages

@@ -15,12 +15,13 @@ import java.util.List;
  *
  * <p>A protobuf message with 1 the layout's version, 2 cluster id, 3 member (repeated: 1 id, 2
  * {@link MemberFormat}), 4 former member's id (repeated), 5 the version that the cluster has agreed
- * on, 6 the id of the responding member, 7 the feature level, 8 its {@link JoinMode}. Unknown
+ * on, 6 the id of the responding member, 7 the feature level, 8 the responding member's {@link
+ * JoinMode}. Unknown
  * fields are skipped.
  *
  * @param clusterId the cluster
  * @param memberId the responding member
- * @param membership its registry, as of its last applied entry
+ * @param membership the responding member's registry, as of its last applied entry
  * @param joinMode how the responding member takes part in automatic membership changes
  */
 public record ClusterDescription(

@@ -21,8 +21,8 @@ public final class FeatureGate {
   }
 
   /**
-   * Completes when the cluster has {@code level}; refused with {@link Reason.AuthNotKnownToAll} if
-   * a member does not know it.
+   * Completes when the cluster has reached {@code level}. Fails with {@link
+   * Reason.AuthNotKnownToAll} if a member does not support that level.
    */
   public CompletableFuture<?> require(int level) {
     if (members.membership().level() >= level) {

@@ -7,9 +7,11 @@ import java.util.stream.Stream;
 public enum JoinMode {
   /** Only an operator changes the membership. Releases without automatic changes have this mode. */
   MANUAL(0),
-  /** The member admits others while it leads. As a learner, it asks for its own promotion. */
+  /** The member admits other members while it is the leader. If it is a learner, it asks to be
+   * promoted. */
   VOTER(1),
-  /** The member admits others while it leads. If it is a learner, it does not ask for promotion. */
+  /** The member admits other members while it is the leader. If it is a learner, it does not ask
+   * for promotion. */
   LEARNER(2);
 
   /** The number in a {@link ClusterDescription}. */

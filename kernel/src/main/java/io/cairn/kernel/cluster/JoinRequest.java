@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param id the new id, which the process has drawn at random
  * @param replaces the member that had these URLs when the process last read the membership; 0 if
- *     there was none. A request that arrives late therefore cannot remove a later member
+ *     there was none. This field keeps a delayed request from removing a member that joined later
  */
 record JoinRequest(long clusterId, long id, long replaces, List<String> peerUrls) {
   private static final int TAG_CLUSTER = 0x08;

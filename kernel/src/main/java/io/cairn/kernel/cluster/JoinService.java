@@ -141,8 +141,8 @@ final class JoinService implements PeerNetwork.JoinResponder {
     if (refusal != null) {
       return refused(refusal);
     }
-    // The entry carries the number of learners, so it has no effect if another leader has admitted
-    // a learner in the meantime.
+    // The entry's learner limit is the expected number of learners. So the entry has no effect if
+    // another leader has admitted a learner in the meantime.
     MemberChange add =
         MemberChange.add(request.id(), request.peerUrls(), true, checks.learnersAfter(request));
     return now.findMember(request.replaces())

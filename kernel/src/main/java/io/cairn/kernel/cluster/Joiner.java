@@ -26,11 +26,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Finds an id for a process that has no usable log. The process asks the leader to admit it under a
- * new id, in place of the member that has its peer URLs, and repeats the request until it succeeds.
+ * Obtains a member id for a process that has no usable log. The process asks the leader to admit it
+ * under a new id, in place of the member with the same peer URLs. The request is retried until it
+ * succeeds.
  *
- * <p>The new id is random and exists only in this object until the cluster lists it. The caller
- * then creates one directory for it. So no vote or acknowledgement was ever sent under that id. If
+ * <p>The new id is random and exists only in this object until the cluster lists the id. The caller
+ * then creates exactly one directory for that id. So no vote or acknowledgement was ever sent under
+ * that id. If
  * the process crashes first, its next run draws another id and replaces the unused learner.
  */
 @OnLane("join")
@@ -43,7 +45,8 @@ public final class Joiner {
   /**
    * The ids of a process.
    *
-   * @param members the members of the running cluster that it joins; none if it founds a cluster
+   * @param members the members of the running cluster that the process joins; empty if the process
+   * founds a cluster
    */
   public record Ids(long clusterId, long memberId, List<Member> members) {}
 
@@ -52,10 +55,11 @@ public final class Joiner {
    *
    * @param contacts the peer URLs of other members; for an initial member, those of all other
    *     initial members
-   * @param clusterId the cluster that its directory belongs to; 0 if that is unknown
-   * @param formerId the id that it had; 0 if that is unknown
-   * @param founder its ids as an initial member; empty if it must not found a cluster
-   * @param takesAddedId whether it takes the id of an added member that has never started
+   * @param clusterId the cluster that the process's directory belongs to; 0 if that is unknown
+   * @param formerId the process's previous member id; 0 if that is unknown
+   * @param founder the process's ids as an initial member; empty if the process must not found a
+   * cluster
+   * @param takesAddedId whether the process takes the id of an added member that has never started
    */
   public record Candidate(
       List<String> peerUrls,
@@ -68,8 +72,8 @@ public final class Joiner {
   /**
    * The environment of the process.
    *
-   * @param lane runs this class; it may block
-   * @param newIds draws ids that are random and not 0
+   * @param lane the lane on which the joiner runs; its tasks may block
+   * @param newIds generates random, nonzero ids
    */
   public record Environment(
       PeerNetwork network,
@@ -111,7 +115,8 @@ public final class Joiner {
     this.id = environment.newIds().getAsLong();
   }
 
-  /** Starts. The result has no timeout; cancelling it stops the attempts. Any thread. */
+  /** Starts joining. The returned future has no timeout, and cancelling the future stops the
+   * attempts. Any thread may call this method. */
   @OnLane("any")
   public CompletableFuture<Ids> start() {
     environment.lane().execute(this::survey);
@@ -119,8 +124,8 @@ public final class Joiner {
   }
 
   /**
-   * Whether a member at one of {@code contacts} has removed {@code removed}, and lists another
-   * member with the same peer URLs. The directory of {@code removed} is then an outdated copy.
+   * Whether {@code removed} has been replaced by another member with the same peer URLs, according
+   * to one of {@code contacts}. If so, the directory of {@code removed} is an outdated copy.
    */
   @OnLane("any")
   public static CompletableFuture<Boolean> hasSuccessor(
@@ -243,7 +248,8 @@ public final class Joiner {
     }
   }
 
-  /** Sends the request to every member that permits it. Only the leader acts on it. */
+  /** Sends the join request to every member that permits automatic joins. Only the leader acts on
+   * the request. */
   private void request(Survey survey) {
     List<CompletableFuture<JoinResponse>> responses = new ArrayList<>();
     survey

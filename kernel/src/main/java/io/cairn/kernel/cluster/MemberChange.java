@@ -25,7 +25,8 @@ public record MemberChange(Kind kind, Member member, int learnersMax) {
   private static final int TAG_MEMBER = 0x0a;
   private static final int TAG_LEARNERS_MAX = 0x10;
 
-  /** The change that adds a founding member; the log of a new cluster begins with one for each. */
+  /** The change that adds a founding member. The log of a new cluster begins with one such change
+   * per founder. */
   public static MemberChange ofInitialMember(long id, String name, List<String> peerUrls) {
     return new MemberChange(Kind.ADD_VOTER, new Member(id, name, peerUrls, List.of(), false), 0);
   }
@@ -49,7 +50,7 @@ public record MemberChange(Kind kind, Member member, int learnersMax) {
     return new MemberChange(Kind.PROMOTE, bare(id, List.of()), 0);
   }
 
-  /** Encodes it for consensus. */
+  /** Encodes this change for the consensus engine. */
   public ConfigurationChange encode() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     MemberFormat.writeBytes(out, TAG_MEMBER, MemberFormat.encode(member));

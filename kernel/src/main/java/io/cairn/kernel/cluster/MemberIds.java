@@ -10,8 +10,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
- * Derives the ids of members and clusters as etcd does, so that equal addresses and tokens give the
- * ids that operators and dashboards know. SHA-1 only generates names here; it has no security
+ * Derives the ids of members and clusters as etcd does, so that the same addresses and token give
+ * the ids that operators and dashboards already know. SHA-1 only generates names here; it has no
+ * security
  * function.
  *
  * <p>An id is the first eight bytes, big endian, of the digest; ids are unsigned.
@@ -39,8 +40,8 @@ public final class MemberIds {
   /**
    * The id of a restored cluster with the founding members {@code memberIds}, derived also from the
    * digest of the restored content. Unlike in etcd, the id depends on the content. So a restored
-   * member refuses peers with different content or no content, and also the members of the cluster
-   * that the content comes from.
+   * member refuses peers with different content or no content. It also refuses the members of the
+   * original cluster.
    */
   public static long ofRestoredCluster(List<Long> memberIds, Bytes contentDigest) {
     ByteBuffer ids = ByteBuffer.allocate(memberIds.size() * Long.BYTES + contentDigest.length());

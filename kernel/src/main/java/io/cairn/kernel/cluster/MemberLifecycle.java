@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the background tasks of membership: it passes peer URLs to the network, publishes this
  * member's attributes, serves requests for the description of the cluster, agrees on versions while
- * it leads, and detects that this member has been removed.
+ * this member leads, and detects that this member has been removed.
  */
 @ThreadSafe
 public final class MemberLifecycle {
@@ -103,14 +103,15 @@ public final class MemberLifecycle {
   /**
    * Starts the tasks. Call it after consensus has started.
    *
-   * @return completes, on a lane, when this member's attributes have been published, and it has
-   *     been promoted if it is a learner that asks for that
+   * @return completes, on a lane, when this member's attributes have been published. If this member
+   * is a learner that requests promotion, the future also waits for the promotion
    */
   public CompletableFuture<Void> start() {
     agreement.start();
     CompletableFuture<Void> published = attributesPublisher.start();
     SelfPromotion wanted = promotion;
-    // A learner refuses writes with an error that many clients do not retry at another member.
+    // Wait for the promotion, because a learner refuses writes with an error that many clients do
+    // not retry on another member.
     return wanted == null ? published : published.thenCompose(_ -> wanted.start());
   }
 

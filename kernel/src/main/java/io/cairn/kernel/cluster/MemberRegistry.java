@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated registry of members.
  *
- * <p>Owned by the apply lane: every method that changes it runs there and adds the mutations to the
- * caller's list, to be committed together with the applied index. Its decisions depend only on the
+ * <p>The apply lane owns the registry. Every method that changes the registry runs on that lane and
+ * adds its mutations to the caller's list. The list is committed together with the applied index.
+ * The registry's decisions depend only on the
  * entry and on earlier entries. Any thread may call {@link #membership}.
  *
- * <p>In its table a member is stored under {@code m} and its id (8 bytes, big endian), a removed
- * one under {@code r} and its id with an empty value, and its published release under {@code a} and
- * its id (level, 4 bytes, then the version). The keys {@code version}, {@code downgrade} and {@code
+ * <p>In the registry's table, the key of a member's row is a prefix followed by the member id (8
+ * bytes, big endian). The prefix {@code m} holds the member. The prefix {@code r} marks a removed
+ * member and has an empty value. The prefix {@code a} holds the published release: the level (4
+ * bytes), then the version. The keys {@code version}, {@code downgrade} and {@code
  * level} hold the values that the cluster has agreed on.
  */
 @OnLane("apply")
@@ -158,7 +160,8 @@ public final class MemberRegistry {
     return null;
   }
 
-  /** The reason why the registry would refuse {@code change} now, or null. Any thread. */
+  /** The reason why the registry would refuse {@code change} now, or null. Any thread may call this
+   * method. */
   @OnLane("any")
   @Nullable Reason rejectionFor(MemberChange change) {
     Membership now = membership;
@@ -273,7 +276,7 @@ public final class MemberRegistry {
     replaceWith(membership.withClusterVersion(version));
   }
 
-  /** Records a downgrade to {@code target}; empty to cancel it. */
+  /** Records a downgrade to {@code target}. An empty target cancels the downgrade. */
   public void prepareDowngrade(String target, List<Mutation> batch) {
     batch.add(
         target.isEmpty()

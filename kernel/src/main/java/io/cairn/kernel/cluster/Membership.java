@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param members all members, ascending by unsigned id
  * @param removed the ids of removed members, in the same order; ids are never reused
- * @param clusterVersion the version that the members have agreed on, empty before that
+ * @param clusterVersion the version that the members have agreed on, empty until they have agreed
  * @param downgradeTarget the target version of a running downgrade, empty if there is none
  * @param releases the releases that the members have published, ascending by member
  * @param level the {@link FeatureLevel} of the cluster
@@ -30,7 +30,7 @@ public record Membership(
    * The release that a member runs.
    *
    * @param version the version of etcd's API
-   * @param level the newest {@link FeatureLevel} that it knows
+   * @param level the newest {@link FeatureLevel} that the member supports
    */
   public record Release(long member, String version, int level) {}
 

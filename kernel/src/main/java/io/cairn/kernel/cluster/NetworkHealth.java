@@ -24,8 +24,8 @@ public final class NetworkHealth implements PeerHealth {
   }
 
   /**
-   * etcd compares with the last index of the leader's log. This method compares with the commit
-   * index, which a learner can reach even while the leader is busy.
+   * Compares the learner's progress with the commit index, which a learner can reach even while the
+   * leader is busy. etcd compares with the last index of the leader's log instead.
    */
   @Override
   public boolean isInSync(long learner) {

@@ -7,13 +7,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Validates the peer URLs of a member: {@code http} or {@code https} with host and port and no
- * path, or {@code unix} or {@code unixs} with anything. A user name, a query and a fragment have no
- * meaning here, but are accepted as in etcd. An empty {@code unix://}, which etcd accepts too, is
- * refused: it is not an address.
+ * Validates the peer URLs of a member. An {@code http} or {@code https} URL must have a host and a
+ * port, and no path. A {@code unix} or {@code unixs} URL may have any address. A user name, a query
+ * and a fragment have no
+ * meaning here, but are accepted as in etcd. Unlike in etcd, an empty {@code unix://} is refused,
+ * because it is not an address.
  */
 final class PeerUrls {
-  /** The limit on all URLs of one member together, which every member keeps in memory. */
+  /** The maximum total length of one member's URLs. Every member keeps these URLs in memory. */
   static final int CHARS_MAX = 16 << 10;
 
   private PeerUrls() {}

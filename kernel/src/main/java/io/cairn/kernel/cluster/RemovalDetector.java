@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Detects that this member has been removed from its cluster. Normally the member applies its own
- * removal. If it was removed while it was down, the other members refuse its connections, so it
- * asks them whether it is still a member.
+ * removal. A member that was removed while it was down cannot do that, because its peers refuse its
+ * connections. Such a member asks the peers whether it still belongs to the cluster.
  */
 @ThreadSafe
 public final class RemovalDetector implements MemberRegistry.Listener {
@@ -89,9 +89,10 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   }
 
   /**
-   * Stops this member once another member leads or has applied the removal. Until then this
-   * member's vote may be needed, because members that have not applied the removal still count it
-   * as a voter.
+   * Stops this member once another member has become the leader or has applied the removal. Until
+   * then this
+   * member's vote may be needed, because members that have not applied the removal still count this
+   * member as a voter.
    */
   private void leaveOnceReplaced() {
     if (stopped || departed.isDone()) {

@@ -38,7 +38,8 @@ final class SelfPromotion {
   }
 
   /**
-   * Starts, once this member's attributes have been published.
+   * Starts requesting promotion. Call this method after this member's attributes have been
+   * published.
    *
    * @return completes, possibly on a lane, when this member is not a learner
    */
@@ -70,7 +71,8 @@ final class SelfPromotion {
       schedule();
       return;
     }
-    // The read barrier shows that this member has applied all entries that were committed before.
+    // The read barrier shows that this member has applied all entries that were committed before
+    // the barrier.
     var _ =
         context
             .barrier()
@@ -99,7 +101,7 @@ final class SelfPromotion {
         .isPresent();
   }
 
-  /** Whether this member has lasting connections with the leader and a majority of the voters. */
+  /** Whether this member has stable connections to the leader and a majority of the voters. */
   private boolean isStable(Membership now) {
     long leader = context.memberStatus().leadership().leader();
     long stable = now.voters().stream().filter(voter -> isStable(voter.id())).count();

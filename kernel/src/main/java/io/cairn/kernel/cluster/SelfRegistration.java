@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Maintains the membership of a cluster with a shared log. A member adds itself and replaces a
- * silent member that has its peer URL. The leader removes voters that have been silent for a long
+ * silent member with the same peer URL. The leader removes voters that have been silent for a long
  * time.
  *
- * <p>A member that replaces a learner is a learner. So the operator adds a learner in the same way
+ * <p>A member that replaces a learner becomes a learner itself. So the operator adds a learner in
+ * the same way
  * as with Raft, and that member is still a learner after it has lost its data. A silent learner is
  * not removed, because it would return as a voter.
  */
@@ -79,8 +80,8 @@ final class SelfRegistration {
     } else if (present == null && rival != null && rival.learner() && sharesUrl(rival)) {
       change(MemberChange.add(self, List.of(), true, now.learners().size() + 1));
     } else if (present == null) {
-      // The last voter cannot be removed, so this member first joins without peer URLs. It takes
-      // over the URLs after the member that has them is removed.
+      // The last voter cannot be removed, so this member first joins without peer URLs. This member
+      // takes over the URLs after their current owner is removed.
       change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
     } else if (rival != null) {
       then(remove(rival), this::takeNextStep, this::register);
@@ -162,8 +163,8 @@ final class SelfRegistration {
   }
 
   /**
-   * Runs {@code next} after {@code step}. A step fails only if it lost a race with another member,
-   * or during an outage, which the consensus engine reports itself.
+   * Runs {@code next} after {@code step}. A step fails only after losing a race with another
+   * member, or during an outage. The consensus engine reports outages itself.
    */
   private void then(CompletableFuture<?> step, Runnable next, Runnable retry) {
     var _ =

@@ -12,14 +12,15 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The health of the other members, in which a member with a damaged engine counts as disconnected.
- * Such a member stays connected during its rebuild, but it does not vote, and it needs a majority
- * of the others to return.
+ * The health of the other members. A member with a damaged engine counts as disconnected. Such a
+ * member stays connected during its rebuild, but it does not vote. It can return to service only
+ * with the help of a majority of the other members.
  */
 record SoundPeers(PeerHealth health, Set<Long> damaged) implements PeerHealth {
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Asks the connected voters. One that does not respond is judged by its connection alone. */
+  /** Asks the connected voters whether their engines are sound. A voter that does not respond is
+   * judged by its connection alone. */
   static CompletableFuture<SoundPeers> ask(
       List<Member> voters, PeerHealth health, PeerCalls calls) {
     Set<Long> damaged = new ConcurrentSkipListSet<>();

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Refuses membership changes that would leave the cluster without a quorum: etcd's {@code
  * --strict-reconfig-check}.
  *
- * <p>A member has started when it has a name. A member is connected when its connection has been up
+ * <p>A member counts as started if it has a name. A member counts as connected if its connection
+ * has been up
  * for five seconds; this member counts as connected to itself. All divisions are integer divisions.
  *
  * @param membership the members now
  * @param self this member
- * @param health its connections
+ * @param health the state of this member's connections
  */
 record StrictChecks(Membership membership, long self, PeerHealth health) {
   private static final long CONNECTED_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -11,13 +11,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The descriptions that the processes at several peer URLs give of their cluster.
+ * The result of asking several peer URLs for their cluster description.
  *
  * @param descriptions the responses, by URL
- * @param failures the reason for each URL without a valid response
+ * @param failures the error for each URL that gave no valid response
  */
 record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> failures) {
-  /** The timeout of a request, which includes a connection and a TLS handshake. */
+  /** The timeout of a request, including the time to connect and complete the TLS handshake. */
   static long timeoutNanos(long electionNanos) {
     return 2 * electionNanos + TimeUnit.SECONDS.toNanos(1);
   }

@@ -36,7 +36,8 @@ public final class VersionAgreement {
   private boolean stopped;
 
   /**
-   * Checks on {@code lane} after each change of the leader or of the members.
+   * Creates a task that checks the versions on {@code lane} after each change of the leader or of
+   * the members.
    *
    * @param unaskedLevel the newest feature level to which the cluster is raised automatically
    */

@@ -50,8 +50,9 @@ public sealed interface Command<R> {
    * @param decidedInTerm the term in which a leader found the lease expired; the command has no
    *     effect in any other term, because a new leader restarts the TTL of all leases. 0 for a
    *     client's request
-   * @param grantIndex the entry that granted the expired lease, since another lease may have reused
-   *     the id. 0 for a client's request, which concerns any lease of that id
+   * @param grantIndex the entry that granted the expired lease. The index distinguishes that lease
+   * from a later lease with the same id. 0 for a client's request, which revokes whichever lease
+   * has the id
    */
   record LeaseRevoke(long id, long decidedInTerm, long grantIndex)
       implements Command<HeaderResult> {
@@ -76,8 +77,9 @@ public sealed interface Command<R> {
   }
 
   /**
-   * Sets the id of the cluster's timeline in an archive. It is encoded as a checkpoint of lease 0,
-   * which never exists, so members of older releases apply it without effect.
+   * Sets the id of the cluster's timeline in an archive. The command is encoded as a checkpoint of
+   * lease 0,
+   * which never exists. So the command is a no-op on members of older releases.
    */
   record ArchiveTimeline(long id) implements Command<HeaderResult> {}
 
@@ -88,8 +90,8 @@ public sealed interface Command<R> {
   /**
    * Publishes the name, the client URLs and the version of a started member.
    *
-   * @param version its release, as the version of etcd's API that it speaks
-   * @param featureLevel the newest {@link FeatureLevel} that it knows
+   * @param version the version of etcd's API that the member's release implements
+   * @param featureLevel the newest {@link FeatureLevel} that the member supports
    */
   record MemberAttributes(
       long memberId, String name, List<String> clientUrls, String version, int featureLevel)
@@ -100,13 +102,13 @@ public sealed interface Command<R> {
     }
   }
 
-  /** Raises the {@link FeatureLevel} of the cluster to one that all members know. */
+  /** Raises the {@link FeatureLevel} of the cluster to a level that all members support. */
   record RaiseLevel(int level) implements Command<HeaderResult> {}
 
   /**
    * Changes users and roles, or issues a token.
    *
-   * @param request with a hash or fingerprint in place of a password
+   * @param request the request, with a hash or fingerprint in place of a password
    */
   record Auth(AuthRequest request) implements Command<AuthResult> {}
 

@@ -45,7 +45,7 @@ final class CommandBodies {
 
   private CommandBodies() {}
 
-  /** The number under which an envelope holds the command. */
+  /** The field number of the command within an envelope. */
   static int field(Command<?> command) {
     return switch (command) {
       case Put _ -> PUT;

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * The encoding of commands in the log: etcd's envelope message, so that a request is refused as too
  * large at the same size as in etcd.
  *
- * <p>It is canonical: fields ascend, zero fields are omitted, and there are no unknown fields. An
+ * <p>The encoding is canonical: fields ascend, zero fields are omitted, and there are no unknown
+ * fields. An
  * envelope holds the command under its own field number and, as field 100, a header with request id
  * (1), user (2) and revision of access control (3). {@link CommandBodies} defines the message of
  * each command.
  *
- * <p>Decoding shares the array of the encoded command. It refuses everything that encoding does not
- * produce, except for the order of fields, because an entry that is only partly understood must not
+ * <p>Decoding shares the array of the encoded command. The decoder accepts only what the encoder
+ * produces, although the fields may come in any order. The decoder is strict because an entry that
+ * is only partly understood must not
  * be applied.
  */
 public final class CommandCodec {
@@ -76,7 +78,8 @@ public final class CommandCodec {
   /**
    * Decodes an envelope.
    *
-   * @throws IllegalArgumentException if it is not one, or holds a command that this member does not
+   * @throws IllegalArgumentException if the input is malformed, or holds a command that this member
+   * does not
    *     know
    */
   public static Envelope decode(Bytes encoded) {

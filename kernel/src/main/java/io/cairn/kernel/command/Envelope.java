@@ -6,7 +6,7 @@ import io.cairn.spi.auth.Identity;
 /**
  * A command with its header, as it is stored in the log.
  *
- * @param requestId unique among the requests of the cluster's members
+ * @param requestId the id of the request, which is unique across all members
  * @param identity the user that made the request, anonymous while authentication is disabled
  * @param command the command
  */

@@ -5,21 +5,21 @@ package io.cairn.kernel.command;
  * The version of the state machine's behaviour. Applying an entry depends on entry, state and this
  * level, never on the release that a member runs. A release that changes the behaviour adds a
  * level. The cluster switches to the new level through a log entry, once every member has announced
- * that it knows the level. It never switches back.
+ * that it knows the level. The level is never lowered.
  */
 public final class FeatureLevel {
   /** The feature level of a new cluster. */
   public static final int OLDEST = 1;
 
   /**
-   * The level that adds users and roles. The cluster switches to this level with its first user or
-   * role; until then members of older releases can join.
+   * The level that adds users and roles. The cluster switches to this level when its first user or
+   * role is created. Until then, members of older releases can join.
    */
   public static final int ACCESS_CONTROL = 2;
 
   /**
    * The level that adds support for callers whose credentials grant roles. A cluster switches to
-   * this level with the first such caller.
+   * this level when the first such caller makes a request.
    */
   public static final int CREDENTIAL_ROLES = 3;
 

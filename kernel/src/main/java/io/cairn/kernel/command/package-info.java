@@ -2,7 +2,7 @@
 /**
  * The commands of the replicated log, and their encoding.
  *
- * <p>Knows nothing of state, consensus or callers. Start at {@link
+ * <p>This package knows nothing of state, consensus or callers. Start at {@link
  * io.cairn.kernel.command.Command}; only {@link io.cairn.kernel.command.CommandCodec} knows the
  * encoding.
  */

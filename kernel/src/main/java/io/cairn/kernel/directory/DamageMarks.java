@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The files {@code member/engine-<n>.damaged}. Such a file means that the engine must be rebuilt,
- * and contains the cause. It is needed because a start cannot detect every kind of damage.
+ * and contains the cause. The file is needed because startup cannot detect every kind of damage.
  */
 @ThreadSafe
 public final class DamageMarks {

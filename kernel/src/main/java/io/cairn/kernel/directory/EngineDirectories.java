@@ -16,10 +16,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directories {@code member/engine-<n>}, of which {@code member/CURRENT} names the one in use.
+ * Manages the directories {@code member/engine-<n>}. The file {@code member/CURRENT} names the
+ * directory in use.
  *
- * <p>A file {@code member/engine-<n>.complete} next to a directory means that its engine holds a
- * complete snapshot; it contains the index of that snapshot. It is written, synced and renamed
+ * <p>A file {@code member/engine-<n>.complete} next to a directory means that the directory's
+ * engine holds a complete snapshot. The file contains the index of that snapshot. The file is
+ * written, synced and renamed
  * after the engine's barrier and before the log records that the snapshot is installed. So at a
  * start:
  *
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * leftover files of an {@link EngineSwap} that was not completed. An obsolete engine that is marked
  * as damaged is left to {@link DamageMarks}.
  *
- * <p><b>Threads.</b> {@link #open} at start; then as {@link EngineHome} says. The apply lane and
+ * <p><b>Threads.</b> {@link #open} is called at startup. After that, the rules of {@link
+ * EngineHome} apply. The apply lane and
  * the snapshot lane never run these methods concurrently: the switch to the next engine happens
  * after that engine is complete, and the next transfer begins after the switch.
  */
@@ -65,8 +68,9 @@ public final class EngineDirectories implements EngineHome {
   /**
    * Manages the engine directories on {@code disk}. The member directory must exist already.
    *
-   * @param recorded the index after which the log begins, which is the index of the last snapshot
-   *     that the log has recorded as installed; called at the start if there is a complete engine
+   * @param recorded supplies the index of the last snapshot that the log has recorded as installed.
+   * The log begins after that index. The supplier is called at startup if there is a complete
+   * engine
    */
   public EngineDirectories(Disk disk, Opener opener, LongSupplier recorded) {
     this.disk = disk;
@@ -85,7 +89,7 @@ public final class EngineDirectories implements EngineHome {
     return opener.open(listing.make(current));
   }
 
-  /** Does the work of {@link #open} except for opening the engine. It may be repeated. */
+  /** Does the work of {@link #open} except for opening the engine. This method is idempotent. */
   public void prepare() throws IOException {
     current = listing.readCurrent().number();
     listing.discardMigrated(current);
@@ -112,7 +116,7 @@ public final class EngineDirectories implements EngineHome {
   }
 
   /**
-   * Makes the member keep an image of its key index, which is useful only with a durable engine.
+   * Makes the member keep an image of its key index. An image is useful only with a durable engine.
    */
   public void keepIndexImage(MemberIdentity member) {
     imageOwner = member;

@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The engines of a member: the one in use, and the next one while a snapshot is being received.
  *
- * <p><b>Threads.</b> One at a time: the snapshot lane, or a lane that cleans up between two
+ * <p><b>Threads.</b> Only one thread calls the methods at a time: the snapshot lane, or a lane that
+ * cleans up between two
  * transfers. {@link #switchToNext} is called on the apply lane; the action that it returns may run
  * on any lane that may block. <b>Blocking.</b> Every method may wait for the disk. <b>Failure.</b>
  * {@link io.cairn.spi.storage.StorageException}.
@@ -52,7 +53,7 @@ public interface EngineHome {
 
   /**
    * Where the image of the key index is kept for the engine in use; always empty if the member
-   * keeps none. Does not block.
+   * keeps no image. This method does not block.
    */
   @OnLane("apply")
   default Optional<ImageLocation> imageLocation() {

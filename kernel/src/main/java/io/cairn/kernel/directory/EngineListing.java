@@ -14,7 +14,8 @@ final class EngineListing {
   /** The suffix of the file that marks a received snapshot as complete. */
   static final String COMPLETE = ".complete";
 
-  /** The suffix of the file that marks a directory of a backend other than the member's. */
+  /** The suffix of the file that marks an engine directory as belonging to a different backend than
+   * the member uses. */
   static final String MIGRATING = ".migrating";
 
   /** The suffix of the file that marks an engine as damaged. */
@@ -37,7 +38,8 @@ final class EngineListing {
    * The content of CURRENT.
    *
    * @param number the engine in use
-   * @param backend its backend, if FORMAT may still name another one; null otherwise
+   * @param backend that engine's backend, if FORMAT may still name a different backend; null
+   * otherwise
    */
   record Current(long number, @Nullable String backend) {}
 
@@ -113,7 +115,7 @@ final class EngineListing {
       if (number > current) {
         removeDirectory(number);
       }
-      // Remove the marker last, so that a directory of the wrong backend never exists without it.
+      // Remove the marker last, so that a directory of the wrong backend always has its marker.
       disk.remove(directory(number) + MIGRATING);
     }
   }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>the old engine and {@code .migrating} are removed</td><td>nothing is left</td></tr>
  * </table>
  *
- * <p><b>Failure.</b> {@link IllegalStateException} for a directory whose engine cannot be replaced,
- * with what to do; {@link IOException} if it cannot be read or written.
+ * <p><b>Failure.</b> {@link IllegalStateException} for a directory whose engine cannot be replaced;
+ * the message says what to do. {@link IOException} if the directory cannot be read or written.
  */
 @OnLane("caller")
 public final class EngineSwap {
@@ -37,7 +37,8 @@ public final class EngineSwap {
   private final Disk disk;
   private long next = NONE;
 
-  /** Replaces the engine of {@code directory} on {@code disk}, which the caller has locked. */
+  /** Prepares to replace the engine of {@code directory} on {@code disk}. The caller must have
+   * locked the data directory. */
   public EngineSwap(Disk disk, MemberDirectory directory) {
     this.disk = disk;
     this.directory = directory;
@@ -95,8 +96,8 @@ public final class EngineSwap {
   }
 
   /**
-   * Puts the next engine in use and removes the current one. The next engine is closed, and its
-   * durable content equals that of the current one.
+   * Switches to the next engine and removes the current engine. The next engine must be closed, and
+   * its durable content must equal the current engine's.
    */
   public void complete(String backend) throws IOException {
     InvariantViolation.check(next != NONE, "an engine swap is started before it is completed");

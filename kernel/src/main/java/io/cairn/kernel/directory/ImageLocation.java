@@ -4,10 +4,10 @@ package io.cairn.kernel.directory;
 import io.cairn.spi.environment.Disk;
 
 /**
- * The file with the image of a member's key index, and the engine that an image in it must
- * describe.
+ * Identifies the file that holds the image of a member's key index, and the engine that the image
+ * must match.
  *
- * @param disk holds {@link #PATH}
+ * @param disk the disk that holds {@link #PATH}
  * @param owner the member and its engine
  */
 public record ImageLocation(Disk disk, Owner owner) {

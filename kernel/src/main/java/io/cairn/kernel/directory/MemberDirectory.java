@@ -34,12 +34,14 @@ import java.util.zip.CRC32C;
  *   {@link NewDirectory}</td></tr>
  * </table>
  *
- * <p>{@code FORMAT} and {@code CURRENT} are replaced by writing a new one, syncing it, renaming it
- * and syncing the directory, so a crash leaves the old or the new one. {@code FORMAT} carries a
+ * <p>{@code FORMAT} and {@code CURRENT} are replaced by writing a new file, syncing it, renaming it
+ * and syncing the directory. So a crash leaves either the old or the new file. {@code FORMAT}
+ * carries a
  * checksum.
  *
- * <p><b>Failure.</b> {@link IllegalStateException} for a directory that this member must not use,
- * with the reason and what to do; {@link IOException} if it cannot be read or written.
+ * <p><b>Failure.</b> {@link IllegalStateException} for a directory that this member must not use;
+ * the message says why and what to do. {@link IOException} if the directory cannot be read or
+ * written.
  * <b>Threads.</b> One thread uses this class, at startup.
  */
 public final class MemberDirectory {
@@ -103,7 +105,8 @@ public final class MemberDirectory {
   }
 
   /**
-   * Creates the directory of a new member, with boot counter 0: nothing depends on it until {@link
+   * Creates the directory of a new member, with boot counter 0. Nothing depends on the directory
+   * until {@link
    * #boot} has recorded the first start.
    */
   public MemberIdentity createUnstarted(
@@ -163,8 +166,9 @@ public final class MemberDirectory {
   }
 
   /**
-   * Marks the member as never started, before the parts of its directory are removed. Otherwise a
-   * start after an interrupted removal would report those parts as lost.
+   * Marks the member as never started. Call this method before removing parts of the member's
+   * directory. Otherwise, if the removal is interrupted, the next start would report those parts as
+   * lost.
    */
   public void markUnstarted(MemberIdentity identity) throws IOException {
     SmallFile.replace(disk, FORMAT, text(identity.withBoot(0)));

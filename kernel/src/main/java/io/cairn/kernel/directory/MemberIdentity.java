@@ -4,11 +4,12 @@ package io.cairn.kernel.directory;
 /**
  * The identity of a member, as stored in its directory.
  *
- * @param backend the name of the storage backend that wrote it
+ * @param backend the name of the storage backend that wrote the directory
  * @param clusterId the cluster
  * @param memberId the member
- * @param incarnation a random number drawn when the directory was created. It distinguishes a
- *     member that lost its directory from its earlier incarnation, which may have voted
+ * @param incarnation a random number drawn when the directory was created. If a member loses its
+ * directory, this number distinguishes the new incarnation from the earlier one, which may have
+ * voted
  * @param boot how often the member has been started from this directory; 0 until its first start
  *     has created the log
  */

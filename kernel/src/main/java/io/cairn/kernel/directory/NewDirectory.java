@@ -8,8 +8,9 @@ import java.io.IOException;
 /**
  * Creates the directory of a member that starts with restored content.
  *
- * <p>It writes {@code member/RESTORING} first, then the engine and the log, and finally {@code
- * FORMAT}, without which no member starts. So a directory is either complete, or refuses to start
+ * <p>This class writes {@code member/RESTORING} first, then the engine and the log, and finally
+ * {@code FORMAT}. A member needs {@code FORMAT} to start. So either the directory is complete, or
+ * the member refuses to start
  * and reports that the restore was interrupted.
  *
  * <p><b>Failure.</b> {@link IOException} if the directory cannot be written.

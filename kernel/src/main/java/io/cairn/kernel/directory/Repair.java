@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * One automatic repair of a data directory.
  *
- * @param number counts the repairs of the directory, from 1
+ * @param number the sequence number of the repair in this directory, starting at 1
  * @param begunMillis the wall clock time at which the repair began
  * @param cause what was found, as one short line of ASCII
  */

@@ -23,14 +23,16 @@ import org.jspecify.annotations.Nullable;
  * keeps the replaced files, and reports each repair to the log, the metrics and a listener.
  *
  * <p>The record is the file {@code repairs/HISTORY}, with one line for each of the latest repairs.
- * It is outside {@code member}, so that it outlasts the member's id. No data depends on it: a
+ * The file is outside {@code member}, so that it survives a change of the member's id. No data
+ * depends on the file: a
  * damaged line is skipped, and an operator may remove the directory while the member is stopped.
  *
  * <p><b>Blocking.</b> Methods that declare {@link IOException} wait for the disk.
  */
 @ThreadSafe
 public final class Repairs implements MetricSource {
-  /** The highest limit of repairs per hour. The history has that many lines. */
+  /** The largest allowed value of the limit on repairs per hour. The history keeps that many lines.
+   */
   public static final int LIMIT_MAX = 20;
 
   static final String DIRECTORY = "repairs";
@@ -53,7 +55,8 @@ public final class Repairs implements MetricSource {
   private final int limit;
   private final KeptFiles kept;
 
-  // Written under the lock. Metrics read it without the lock, which is held during disk writes.
+  // Written under the lock. Metrics read this field without locking, because the lock is held
+  // during disk writes.
   private volatile List<Repair> history = List.of();
 
   // Guarded by this.
@@ -73,7 +76,7 @@ public final class Repairs implements MetricSource {
     this.kept = new KeptFiles(disk, log);
   }
 
-  /** Reads the history. Call it when the data directory is locked. */
+  /** Reads the history. The data directory must already be locked. */
   public synchronized void load() throws IOException {
     if (!disk.exists(HISTORY)) {
       return;
@@ -95,7 +98,7 @@ public final class Repairs implements MetricSource {
     return history;
   }
 
-  /** The repair that has begun and not ended, in this run of the member or an earlier one. */
+  /** The unfinished repair, if there is one. It may have begun in an earlier run of the member. */
   public Optional<Repair> findPending() {
     List<Repair> all = history;
     return all.isEmpty() || all.getLast().state() != Repair.State.BEGUN

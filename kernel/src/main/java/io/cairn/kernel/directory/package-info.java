@@ -2,7 +2,8 @@
 /**
  * The member's data directory: its identity, its engines, and the location of its parts.
  *
- * <p>It knows nothing of the content of the log's and the engine's directories. Start reading at
+ * <p>This package does not know what the log and the engine store in their directories. Start
+ * reading at
  * {@link io.cairn.kernel.directory.MemberDirectory}.
  */
 @NullMarked

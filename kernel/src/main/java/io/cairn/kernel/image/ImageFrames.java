@@ -44,7 +44,7 @@ final class ImageFrames {
     return (int) crc.getValue();
   }
 
-  /** Appends a frame with the remaining bytes of {@code piece}, unless there are none. */
+  /** Appends a frame with the remaining bytes of {@code piece}. Does nothing if no bytes remain. */
   void append(ByteBuffer piece) throws IOException {
     int length = piece.remaining();
     if (length > 0) {

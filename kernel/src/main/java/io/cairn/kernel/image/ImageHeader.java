@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The start of an image file. The leaves of the index follow it, in frames ({@link ImageFrames}).
+ * The start of an image file. The leaves of the index follow the header, in frames ({@link
+ * ImageFrames}).
  *
  * <p>Each leaf is a copy as of some revision from {@code from} to {@code to}. So the image has
  * every record up to {@code from} that the compact revision leaves readable, and no record after
@@ -24,8 +25,8 @@ import java.util.zip.CRC32C;
  * @param to the store's revision when the last leaf was copied
  * @param compacted the compact revision while the leaves were copied; that compaction had already
  *     finished
- * @param anchor see {@link #anchorOf}, for the revision {@code to}
- * @param scanCost see {@link ImageKeeper}; the value at the revision {@code from}
+ * @param anchor the fingerprint of the revision {@code to}; see {@link #anchorOf}
+ * @param scanCost the store's scan cost at the revision {@code from}; see {@link ImageKeeper}
  * @param checksum the checksum of the last frame
  */
 record ImageHeader(
@@ -80,7 +81,8 @@ record ImageHeader(
   }
 
   /**
-   * Whether a compaction may have removed records that the image needs to catch up. In that case
+   * Whether a compaction may have removed records that are needed to bring the image up to date. In
+   * that case
    * the tombstone of a deletion after {@code from} may be gone, and loading the image would restore
    * the deleted key.
    */
@@ -89,8 +91,8 @@ record ImageHeader(
   }
 
   /**
-   * A fingerprint of the last record of {@code revision}, with its value; 0 if there is none. No
-   * compaction up to that revision removes the record.
+   * A fingerprint of the last record of {@code revision}, including the record's value; 0 if there
+   * is no such record. The record survives every compaction up to that revision.
    */
   static int anchorOf(StorageView view, long revision) {
     try (Cursor cursor =

@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the image of the key index up to date, within bounds on disk space and write rate.
  *
- * <p>The decisions are based on the <em>scan cost</em> of the store, an estimate of the time that a
- * start without an image takes. Its unit is the time to read one byte of the engine, about a
- * nanosecond. A store with a low cost has no image. Otherwise an image is due if there is none, if
- * the cost has grown by a fraction since the last one, or after a compaction, because the next
- * compaction may remove records that the old image needs to catch up.
+ * <p>The decisions are based on the <em>scan cost</em> of the store, which estimates the startup
+ * time without an image. Its unit is the time to read one byte of the engine, about a
+ * nanosecond. A store with a low cost has no image. Otherwise an image is due if there is none, or
+ * if the cost has grown by a certain fraction since the last image. An image is also due after a
+ * compaction, because the next compaction may remove records that are needed to bring the old image
+ * up to date.
  *
  * <p><b>Threads.</b> The work runs on a dedicated lane, in steps. The lock of this object lets
  * {@link #stop} take over between two steps.
@@ -57,8 +58,8 @@ public final class ImageKeeper {
   private static final int GROWTH_MIN_MIB = 32;
 
   /**
-   * The free disk space that writing an image must leave, because the log and the engine have
-   * priority.
+   * The disk space that must remain free after an image is written. The log and the engine have
+   * priority over the image.
    */
   private static final long FREE_BYTES_MIN = 256L << 20;
 
@@ -108,7 +109,7 @@ public final class ImageKeeper {
   /**
    * Prepares to keep the image of the published store.
    *
-   * @param home must have a location for images
+   * @param home the member's engines; it must have a location for images
    * @param loaded the image from which the index was loaded; null if there is none
    */
   public ImageKeeper(
@@ -240,7 +241,8 @@ public final class ImageKeeper {
         after(time.nanos() - begunNanos, () -> step(current));
       }
       case COMPLETE -> {
-        // An image that is ahead of the engine after a crash would be useless.
+        // Flush the engine durably first. Otherwise a crash could leave the image ahead of the
+        // engine, and such an image is useless.
         var _ = flusher.flushDurably().thenRun(() -> after(0, () -> finish(current)));
       }
       case OBSOLETE -> discard();

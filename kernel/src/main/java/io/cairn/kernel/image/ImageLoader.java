@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("start")
 public final class ImageLoader {
-  /** The number of keys, evenly spread, that are compared with their records in the engine. */
+  /** The number of keys that are checked against their records in the engine. The sample is spread
+   * evenly over the index. */
   private static final int SAMPLES = 64;
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -76,8 +77,9 @@ public final class ImageLoader {
   }
 
   /**
-   * Loads the index of {@code engine}, if there is an image that matches it. Any other image is
-   * removed. Failures are only logged, because a scan of the engine follows and reports damage.
+   * Loads the index from the image if the image matches {@code engine}. An image that does not
+   * match is removed. Failures are only logged, because a scan of the engine follows and reports
+   * damage.
    *
    * @param limitBytes the memory limit of the index. A scan packs pages more tightly than writes
    *     do, so a scan is preferred to an image that exceeds the limit

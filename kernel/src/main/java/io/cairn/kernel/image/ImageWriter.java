@@ -43,7 +43,7 @@ final class ImageWriter {
   /**
    * Creates the temporary file.
    *
-   * @param first a published state whose compact revision has been freed completely
+   * @param first a published state in which all compacted records have been freed
    */
   ImageWriter(StatePublisher states, State first, ImageLocation location, long scanCost)
       throws IOException {
@@ -65,7 +65,8 @@ final class ImageWriter {
   }
 
   /**
-   * Copies the next leaves from the newest state. The state is released before they are written.
+   * Copies the next leaves from the newest state. The state is released before the leaves are
+   * written.
    */
   Progress writeFrame() throws IOException {
     State state;

@@ -3,15 +3,15 @@
  * An image of the key index on disk. With an image, startup has to read only the newest records of
  * the engine.
  *
- * <p>The image is a cache. The engine contains no reference to it, so any release may run on the
- * engine without knowing the image. Whether an image can be used is decided at the start, from its
+ * <p>The image is a cache. The engine contains no reference to the image, so even a release without
+ * image support can use the engine. Startup decides whether an image is usable from its
  * {@link io.cairn.kernel.image.ImageHeader} and the engine; an image that cannot be used is
  * removed.
  *
  * <p>{@link io.cairn.kernel.image.ImageKeeper} decides when an image is written, {@link
  * io.cairn.kernel.image.ImageWriter} writes it while entries are applied, and {@link
  * io.cairn.kernel.image.ImageLoader} loads it. This package must never change the engine's content,
- * and none of its failures may stop the member.
+ * and a failure in this package must never stop the member.
  */
 @NullMarked
 package io.cairn.kernel.image;

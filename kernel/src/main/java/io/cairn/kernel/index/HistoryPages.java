@@ -9,16 +9,17 @@ import org.jspecify.annotations.Nullable;
  * The older records of keys: each key has a chain that starts at its row, newest record first.
  *
  * <p>Records of all keys are appended to the page that is being filled, and never changed: a
- * compaction that shortens a chain writes the remaining records again. A page counts its slots of
- * 16 bytes that are still in use and is freed when there are none.
+ * compaction that shortens a chain writes the remaining records again. A page consists of 16-byte
+ * slots. It counts the slots in use, and is freed when the count reaches zero.
  *
- * <p>Most records take one slot, and have only the link to the next older record. Every sixteenth
- * version of a key, a deletion, and a record whose numbers do not fit into a slot is a
- * <em>waypoint</em> of two slots, or of three if a number needs more than 32 bits.
+ * <p>Most records take one slot, and have only the link to the next older record. Three kinds of
+ * records are <em>waypoints</em>: every sixteenth version of a key, deletions, and records whose
+ * numbers do not fit into one slot. A waypoint takes two slots, or three if a number needs more
+ * than 32 bits.
  *
  * <p>A waypoint also links to the next older waypoint, its parent, and has a jump link to a much
  * older waypoint. So the record of a given revision is found in logarithmically many steps even if
- * a key was changed a million times: the jumps of a chain form the skew-binary numbers that E. W.
+ * a key was changed a million times. The jumps of a chain form the skew-binary numbers that E. W.
  * Myers describes in "An applicative random-access stack". If the two jumps below a new jump have
  * the same level, the new jump skips both and has the next higher level. Otherwise it leads to the
  * parent.
@@ -51,9 +52,9 @@ final class HistoryPages {
   private static final int AT_CREATE_HIGH = 36;
   private static final int AT_VERSION_HIGH = 40;
 
-  // The packed word has the record's slots (2 bits), a small field (8) and a large one (22). The
-  // fields hold the sub revision and the version; in a waypoint, they hold the level of its jump
-  // and the length of its chain.
+  // The packed word has the record's slot count (2 bits), a small field (8) and a large one (22).
+  // The fields hold the sub revision and the version; in a waypoint, they hold the level of its
+  // jump and the length of its chain.
   private static final int SMALL_MAX = (1 << 8) - 1;
   private static final int LARGE_BITS = 22;
   private static final int LARGE_MAX = (1 << LARGE_BITS) - 1;
@@ -174,7 +175,7 @@ final class HistoryPages {
     }
   }
 
-  /** Whether the record lies on a page most of which is unused. */
+  /** Whether the record is on a mostly unused page. */
   boolean isSparse(int id) {
     int page = id >>> SLOT_BITS;
     return page != filling && used(slab, page) < SLOTS / 4;
@@ -195,7 +196,7 @@ final class HistoryPages {
     return id;
   }
 
-  /** Follows the longest link from a record that does not overshoot {@code revision}. */
+  /** Follows a record's longest link without overshooting {@code revision}. */
   private static int towards(PageSlab slab, int id, long revision) {
     if (slots(slab, id) != PLAIN) {
       int jump = get(slab, id, AT_JUMP);

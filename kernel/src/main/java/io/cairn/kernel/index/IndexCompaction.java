@@ -7,18 +7,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drops records that no read at or above a compact revision can reach, a few at a time.
+ * Incrementally drops the records that are invisible to reads at or above the compact revision.
  *
- * <p>Of the records of a key with a main revision up to the compact revision, the newest survives
- * if it is a put, and so does a tombstone of exactly the compact revision, so that a watch from the
- * compact revision still sees the deletion. Everything else is dropped, and so is a key without
- * remaining records.
+ * <p>Only records at or below the compact revision are affected. For each key, the newest such
+ * record survives if it is a put. A tombstone at exactly the compact revision also survives, so
+ * that a watch from that revision still sees the deletion. The other affected records are dropped.
+ * A key with no remaining records is dropped too.
  *
  * <p>A chain from which a record is dropped is rewritten. A long chain is rewritten in pieces
  * ({@link LongChain}), because writes have to wait while a step runs. Other chains are only read.
  *
  * <p>The writer may write between two steps; the compaction continues after the last key it has
- * processed. The changes of a step are published with the batch it runs in, and earlier states stay
+ * processed. The changes of a step are published with the writer's current batch, and earlier
+ * states stay
  * intact for their readers.
  */
 @OnLane("apply")
@@ -134,8 +135,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Starts compacting the first long chain in a leaf that has a record to drop. Returns null if
-   * there is no such chain.
+   * Starts compacting the leaf's first long chain with a record to drop. Returns null if there is
+   * no such chain.
    */
   private @Nullable LongChain findLongChain(int leaf) {
     PageMemory s = slab.memory(leaf);
@@ -187,8 +188,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Whether any record from {@code newest} on is dropped. All of them are at or below the compact
-   * revision.
+   * Whether {@code newest} or any older record must be dropped. {@code newest} must be at or below
+   * the compact revision.
    */
   private boolean loses(int newest, boolean superseded) {
     boolean found = superseded;

@@ -12,8 +12,8 @@ import io.cairn.spi.store.KeyRange;
  * <p>A new cursor is positioned before the first key, which takes O(log n). A step allocates
  * nothing; key bytes are built only when {@link #key} is called. A cursor need not be closed.
  *
- * <p><b>Threads.</b> Belongs to one caller. <b>Ownership.</b> Valid until the view it came from is
- * closed; if it came from the writer, until the writer's next change.
+ * <p><b>Threads.</b> A cursor belongs to one caller. <b>Ownership.</b> A cursor from a view is
+ * valid until the view is closed. A cursor from the writer is valid until the writer's next change.
  */
 @OnLane("owner")
 public final class IndexCursor {
@@ -153,7 +153,8 @@ public final class IndexCursor {
     return false;
   }
 
-  /** Goes to the first child from {@code from} on; false if the page has no more. */
+  /** Descends to the first child at or after {@code from}. Returns false if the page has no more
+   * children. */
   private boolean enterChild(int from, boolean livingOnly) {
     int count = Page.count(memory, base);
     for (int child = from; child < count; child++) {

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The revisions are divided among partitions, and one thread fills each partition. The records
  * of a partition come in revision order, and every revision of a partition is older than those of
- * the next one. A partition sorts up to 65 536 records at a time by key and packs them into leaves,
- * a <em>run</em>; {@link #finish} merges the runs of all partitions and frees their pages
- * meanwhile. So the heap does not grow with the number of records.
+ * the next partition. A partition sorts up to 65 536 records at a time by key and packs them into
+ * leaves. Such a sorted sequence is called a <em>run</em>. {@link #finish} merges the runs of all
+ * partitions, and frees their pages as it proceeds. So the heap does not grow with the number of
+ * records.
  *
  * <p>Each run has its own copy of a key, so the runs of a long history can be many times as large
- * as the final index. When they exceed the limit of the index, {@link #isCrowded} returns true. The
+ * as the final index. When the runs exceed the limit of the index, {@link #isCrowded} returns true.
+ * The
  * caller then fills the remaining partitions one after the other, and calls {@link
  * Partition#consolidate} whenever {@code isCrowded} returns true again.
  *
@@ -299,7 +301,7 @@ public final class IndexLoader {
     /**
      * Adds the next record.
      *
-     * @param key its bytes are copied
+     * @param key the record's key; its bytes are copied
      * @param tombstone whether the record is a deletion; if so, the remaining arguments are ignored
      * @param lease the lease that the key is attached to, 0 for none
      */
@@ -387,7 +389,8 @@ public final class IndexLoader {
     }
 
     /**
-     * Merges the runs of this partition and of all earlier ones, which must be closed. No other
+     * Merges the runs of this partition and of all earlier partitions. The earlier partitions must
+     * be closed. No other
      * thread may be loading.
      */
     public void consolidate() {
@@ -412,7 +415,8 @@ public final class IndexLoader {
       closed = true;
     }
 
-    /** Packs the records added so far, which releases their heap memory. More may follow. */
+    /** Packs the records added so far, which releases their heap memory. More records may be added
+     * later. */
     public void pause() {
       LoadRun run = filling;
       if (run != null) {

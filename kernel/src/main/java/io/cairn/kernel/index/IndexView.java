@@ -8,11 +8,12 @@ import io.cairn.spi.store.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published state of the index, pinned: its pages are not reused before it is closed.
+ * A view that pins a published state of the index. The state's pages are not reused until the view
+ * is closed.
  *
  * <p><b>Threads.</b> Any number of threads may read at once; one of them closes the view, after the
  * others are done. Close views promptly: an open view retains every page that the writer has
- * replaced since.
+ * replaced since the state was published.
  */
 @ThreadSafe
 public final class IndexView implements IndexReader, AutoCloseable {
@@ -61,7 +62,8 @@ public final class IndexView implements IndexReader, AutoCloseable {
    * A cursor that is on the key at {@code position} of {@code range} in the newest state. Takes
    * O(log n).
    *
-   * @param position counted from 0, and less than the {@link #count} of the range
+   * @param position the zero-based position of the key; it must be less than the {@link #count} of
+   * the range
    */
   public IndexCursor at(KeyRange range, long position) {
     long rank = Tree.rank(slab, root.page(), range.key()) + position;
@@ -80,7 +82,7 @@ public final class IndexView implements IndexReader, AutoCloseable {
    * included, ascending. The result is complete for revisions at or above the compact revision.
    *
    * @param stepsMax how many keys and changes may be visited
-   * @return null if there are more
+   * @return null if more than {@code stepsMax} would have to be visited
    */
   public long @Nullable [] changes(KeyRange range, long from, long to, int stepsMax) {
     return new ChangedRevisions(slab, from, to, stepsMax)

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Readers see a batch only after {@link #publish}; a batch cannot be rolled back. The methods of
  * {@link IndexReader} read the state of the batch, so a transaction sees its own writes.
  *
- * <p><b>Threads.</b> Belongs to one lane. <b>Failure.</b> Writing a revision that is older than
- * what a key already has is an {@link InvariantViolation}.
+ * <p><b>Threads.</b> The writer belongs to one lane. <b>Failure.</b> Writing a revision that is
+ * older than the key's newest revision is an {@link InvariantViolation}.
  */
 @OnLane("apply")
 public final class IndexWriter implements IndexReader {
@@ -86,7 +86,7 @@ public final class IndexWriter implements IndexReader {
 
   /**
    * Records that {@code key} was put as change {@code sub} of revision {@code main}, and attaches
-   * it to {@code lease} instead of its previous lease. A {@code lease} of 0 means no lease.
+   * the key to {@code lease} instead of its previous lease. A {@code lease} of 0 means no lease.
    */
   public KeyRecord put(Bytes key, long main, int sub, long lease) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
@@ -116,7 +116,8 @@ public final class IndexWriter implements IndexReader {
   /**
    * Records that {@code key} was deleted as change {@code sub} of revision {@code main}.
    *
-   * @return the key's previous record; null if it did not exist, and then nothing is recorded
+   * @return the key's previous record; null if the key did not exist, in which case nothing is
+   * recorded
    */
   public @Nullable KeyRecord tombstone(Bytes key, long main, int sub) {
     byte[] array = key.array();
@@ -150,7 +151,8 @@ public final class IndexWriter implements IndexReader {
     return leased.take(lease, keysMax, bytesMax);
   }
 
-  /** Moves a row's record into the history, where the change (main, sub) supersedes it. */
+  /** Moves a row's record into the history, because the change (main, sub) supersedes that record.
+   */
   private int supersede(PageMemory s, long b, long row, long main, int sub) {
     long mod = Page.mod(s, b, row);
     int oldSub = Page.sub(s, b, row);
@@ -160,7 +162,8 @@ public final class IndexWriter implements IndexReader {
         Page.create(s, b, row), mod, Page.version(s, b, row), oldSub, Page.link(s, b, row));
   }
 
-  /** Makes the batch visible to readers as the state of {@code revision}, and begins another. */
+  /** Makes the batch visible to readers as the state of {@code revision}, and begins the next
+   * batch. */
   public IndexRoot publish(long revision) {
     InvariantViolation.check(revision >= newest, "a batch is published at its newest revision");
     newest = revision;

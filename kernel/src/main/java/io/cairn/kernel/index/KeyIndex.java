@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * of readers pin a state and read it ({@link #view}, {@link #tryView}) without locks and without
  * waiting. A fresh index is empty; {@link #loader} fills it in bulk.
  *
- * <p><b>Threads.</b> Any; the types that it returns have their own rules. <b>Ownership.</b> {@link
+ * <p><b>Threads.</b> Any thread may call the methods. The objects that they return have their own
+ * rules. <b>Ownership.</b> {@link
  * #close} frees the memory; call it after the last view was closed and after the last write.
  */
 @ThreadSafe
@@ -59,8 +60,8 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /**
-   * Starts a bulk load of this index, which must be empty, from {@code partitions} ranges of
-   * revisions at once. The writer must not be used before the load has finished.
+   * Starts a bulk load that reads {@code partitions} ranges of revisions in parallel. The index
+   * must be empty. The writer must not be used until the load has finished.
    */
   public IndexLoader loader(int partitions) {
     InvariantViolation.check(
@@ -96,8 +97,8 @@ public final class KeyIndex implements AutoCloseable {
   /**
    * Pins {@code root}, a state that this index has published.
    *
-   * @return null if the index is retired, or if two or more states were published since, so that
-   *     the writer may have reused pages of {@code root}; the caller then takes a newer root
+   * @return null if the index is retired, or if two or more states were published after {@code
+   * root}, whose pages may then have been reused. The caller should retry with a newer root
    */
   public @Nullable IndexView tryView(IndexRoot root) {
     ReaderSlots.Block block = reclamation.readers().first();
@@ -116,7 +117,8 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /**
-   * Refuses new pins from now on. The apply lane calls it after it has stopped writing to this
+   * Refuses new pins from now on. The apply lane calls this method once the lane has stopped
+   * writing to this
    * index and has published a state of another index.
    */
   public void retire() {

@@ -16,7 +16,7 @@ public final class LeafDecoder {
   /** The pieces of the encoder, unchanged and in order. */
   @FunctionalInterface
   public interface Pieces {
-    /** Returns the next piece that is not empty, in a buffer with an array; null after the last. */
+    /** Returns the next non-empty piece in an array-backed buffer; null after the last piece. */
     @Nullable ByteBuffer next() throws IOException;
   }
 
@@ -48,7 +48,8 @@ public final class LeafDecoder {
 
   /**
    * Loads {@code index}, which must be empty. The keys are part of the writer's current batch, so
-   * the caller can change them without copying pages, and then publishes the batch. After a failure
+   * the caller can change them without copying pages. The caller then publishes the batch. After a
+   * failure
    * the index can only be closed.
    */
   public static void decode(KeyIndex index, Pieces pieces) throws IOException {

@@ -57,7 +57,7 @@ public final class LeafEncoder {
    * Appends at least one item, and continues while {@code out} has space for the largest item.
    *
    * @param view a state of the index, not older than the state of the previous call
-   * @param out a buffer with an array and at least {@link #ITEM_BYTES_MAX} bytes remaining
+   * @param out an array-backed buffer with at least {@link #ITEM_BYTES_MAX} bytes remaining
    * @return false if the whole index has been encoded; then the call may have appended nothing
    */
   public boolean encode(IndexView view, ByteBuffer out) {

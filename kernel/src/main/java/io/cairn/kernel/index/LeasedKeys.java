@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys attached to each lease: a second tree in the same page memory as the main tree. Its keys
- * begin with the id of the lease (8 bytes), so that the keys of one lease are adjacent, in byte
+ * The keys attached to each lease: a second tree in the same page memory as the main tree. The keys
+ * of the second tree begin with the id of the lease (8 bytes), so that the keys of one lease are
+ * adjacent, in byte
  * order.
  *
  * <p>A key is in this tree if and only if its row in the main tree names a lease. A put or a
@@ -50,7 +51,7 @@ final class LeasedKeys {
     return new IndexCursor(slab, root, range, IndexReader.LATEST, Long.BYTES);
   }
 
-  /** Moves a key from one lease to another; each is 0 for none. */
+  /** Moves a key from one lease to another. A lease id of 0 means no lease. */
   void move(Bytes key, long from, long to) {
     if (from == to) {
       return;
@@ -71,7 +72,7 @@ final class LeasedKeys {
 
   private void detach(Bytes entry) {
     // Check first that the entry exists, because descending for a change copies pages. The entry is
-    // missing if its lease is being revoked, because take() has already removed it.
+    // missing if its lease is being revoked, because take() has already removed the entry.
     if (Tree.get(slab, editor.root(), entry, IndexReader.LATEST) != null) {
       int i = find(descend(entry), entry);
       editor.remove(i, i + 1);

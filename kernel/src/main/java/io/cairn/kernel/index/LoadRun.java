@@ -11,14 +11,15 @@ import java.util.Arrays;
 /**
  * Holds the records that a bulk load has collected in revision order, and sorts them by key.
  *
- * <p>Keys are sorted by their bytes from the left, eight at a time, after the common prefix. Each
- * group of eight is sorted as numbers by a radix sort, which is stable, so the records of one key
- * stay in revision order; keys that agree in all eight are sorted by the next eight.
+ * <p>Keys are sorted by their bytes from the left, eight at a time, after the common prefix. A
+ * radix sort treats each group of eight bytes as a number. The sort is stable, so the records of
+ * one key stay in revision order. Keys that agree in all eight bytes are sorted by the next eight.
  */
 final class LoadRun {
 
   /**
-   * The maximum number of records in a run, which takes about 5 MB of arrays. It is small because
+   * The maximum number of records in a run. A full run takes about 5 MB of arrays. The limit is
+   * small because
    * heap pages that are touched during startup stay resident.
    */
   static final int RECORDS_MAX = 1 << 16;
@@ -284,7 +285,7 @@ final class LoadRun {
 
   /**
    * Stably sorts records whose keys are prefixes of one another. Equal keys need no moves, and the
-   * others have at most nine different lengths, so merging by length keeps this linear.
+   * others have at most nine different lengths, so one pass per length takes linear time.
    */
   private void sortByLength(int from, int to) {
     int shortest = Integer.MAX_VALUE;

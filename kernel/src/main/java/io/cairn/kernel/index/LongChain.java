@@ -10,8 +10,8 @@ import java.util.Arrays;
  * <p>The records that stay are copied into a new chain. Between two steps the writer may put
  * further records on top of the old chain. So the copying proceeds in rounds: each round copies the
  * records that were added during the previous round. When no record was added during a round, the
- * new chain replaces the old one. Only after that are the old records released, and the dropped
- * ones reported, oldest first.
+ * new chain replaces the old one. After that, the old records are released, and the dropped records
+ * are reported, oldest first.
  */
 @OnLane("apply")
 final class LongChain {
@@ -60,7 +60,7 @@ final class LongChain {
   /** The next position in {@link #kept} or {@link #gone}. */
   private int at;
 
-  /** The newest record that is dropped together with all older records, 0 if there is none. */
+  /** This record and all older records are dropped; 0 if there is no such record. */
   private int tail;
 
   private int copy;

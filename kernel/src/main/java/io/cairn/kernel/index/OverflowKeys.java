@@ -72,7 +72,7 @@ final class OverflowKeys {
     return Integer.compare(length, tailLength);
   }
 
-  /** Compares two stored tails; those of short keys are empty. */
+  /** Compares two stored tails. The tail of a short key is empty. */
   static int compare(PageSlab slab, int firstA, int lengthA, int firstB, int lengthB) {
     int a = firstA;
     int b = firstB;

@@ -5,8 +5,8 @@ package io.cairn.kernel.index;
  * The layout of a tree page: its header, and the columns of its rows. {@link PageKeys} reads, finds
  * and inserts the keys.
  *
- * <p>A page is a header, an array of rows sorted by key that grows upwards, and a heap of key bytes
- * that grows downwards from the prefix that all keys of the page share:
+ * <p>A page has a header, an array of rows sorted by key, a heap of key bytes, and the common
+ * prefix of its keys. The array grows upwards, and the heap grows downwards from the prefix:
  *
  * <pre>
  *  0      24                                                          4088   4096
@@ -14,8 +14,8 @@ package io.cairn.kernel.index;
  * </pre>
  *
  * <p>A row begins with the first four bytes of the key after the prefix as a big-endian number
- * (zero padded), so that most comparisons end within the row; then the offset and length of the
- * remaining bytes. Only the first 1000 bytes of a key, its <em>head</em>, live in pages; the rest,
+ * (zero padded), so that most comparisons need only the row. The offset and length of the remaining
+ * bytes follow. Only the first 1000 bytes of a key, its <em>head</em>, live in pages; the rest,
  * its <em>tail</em>, is found through a link after the head ({@link OverflowKeys}).
  *
  * <table>

@@ -4,8 +4,8 @@ package io.cairn.kernel.index;
 /**
  * Packs rows that arrive in key order into pages of one level, about 90% full.
  *
- * <p>The last row is held back until its successor is known, so that pages are cut where the next
- * row would not fit and the separator key can be computed from the rows on both sides of the cut.
+ * <p>The last row is held back until its successor is known. A page can then be cut where the next
+ * row would not fit, and the separator key can be computed from the rows on both sides of the cut.
  * Finished pages become the rows of {@link #pages}, from which the level above is packed in the
  * same way.
  */
@@ -14,8 +14,7 @@ final class PagePacker {
   private static final int FULL = Page.CAPACITY * 9 / 10;
 
   /**
-   * The placeholder for the child of a row whose separator exists but whose page is not written
-   * yet.
+   * A placeholder for a child page that has a separator but is not written yet.
    */
   private static final int UNWRITTEN = 0;
 
@@ -50,7 +49,8 @@ final class PagePacker {
     return rows;
   }
 
-  /** Writes a page if the row that was just added does not fit on it with the earlier rows. */
+  /** Writes the earlier rows to a page if the row that was just added does not fit on the same
+   * page. */
   void added() {
     int last = rows.count - 1;
     note(last);
@@ -89,7 +89,7 @@ final class PagePacker {
     links = 0;
   }
 
-  /** The size of all rows in one page. */
+  /** The bytes that all rows would take in one page. */
   private int size() {
     int row =
         rows.inner

@@ -6,9 +6,10 @@ import java.util.Arrays;
 /**
  * The rows of one or more pages, unpacked so that they can be rearranged.
  *
- * <p>Every change that does not fit into a page in place (a wider column, a key without the page's
- * prefix, a split, a merge, a removal, a bulk load) unpacks pages into this form, changes it, and
- * packs it again with the longest prefix and the narrowest columns. That happens once in about a
+ * <p>Some changes cannot be made in place: a wider column, a key without the page's prefix, a
+ * split, a merge, a removal, and a bulk load. For these, pages are unpacked into this form,
+ * changed, and packed again with the longest prefix and the narrowest columns. That happens once in
+ * about a
  * hundred inserts.
  *
  * <p>Rows of inner pages use {@link #link} for the child and {@link #version} for the number of
@@ -235,7 +236,7 @@ final class PageRows {
         links == 0 ? 0 : 4);
   }
 
-  /** Writes the rows into a page, which must hold them. */
+  /** Writes the rows into a page. The rows must fit. */
   void write(int from, int to, PageMemory s, long b, long epoch) {
     image.pack(this, from, to, epoch, s, b);
   }
@@ -288,8 +289,8 @@ final class PageRows {
   }
 
   /**
-   * Appends a separator row for rows {@code i - 1} and {@code i} of {@code below}. Its key is
-   * greater than the first of these and not greater than the second.
+   * Appends a separator row for rows {@code i - 1} and {@code i} of {@code below}. The separator is
+   * greater than the first row's key, and less than or equal to the second row's key.
    *
    * <p>Between leaves, the separator is the shortest such key, which keeps inner pages small.
    * Between inner pages, the key of row {@code i} and its tail move up, because the lower level no

@@ -12,9 +12,9 @@ import java.util.Arrays;
  * reused before a new chunk is allocated. Page 0 is never used, so that 0 can mean "none" in links.
  *
  * <p><b>Threads.</b> {@link #allocate} and {@link #free} take a lock, because a bulk load has one
- * thread per partition; otherwise only the writer calls them. {@link #memory} takes no lock: a
- * thread that learnt of a page through a happens-before edge sees its chunk, because the array of
- * chunks is replaced before the page is returned.
+ * thread per partition; otherwise only the writer calls them. {@link #memory} takes no lock. The
+ * array of chunks is replaced before a new page is returned. So a thread that receives a page
+ * number through a happens-before edge also sees the page's chunk.
  */
 final class PageSlab implements AutoCloseable {
 

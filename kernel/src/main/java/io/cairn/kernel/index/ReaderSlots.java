@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * contains the epoch of the view's state.
  *
  * <p>Readers claim a slot with a compare-and-set and clear it with a release store; the writer only
- * reads them. If all slots of a block are taken another block is appended, so a reader never waits.
+ * reads the slots. If all slots of a block are taken another block is appended, so a reader never
+ * waits.
  * The callers bound the number of open views.
  */
 final class ReaderSlots {
@@ -76,7 +77,7 @@ final class ReaderSlots {
     return first;
   }
 
-  /** The oldest epoch that is being read, or {@code none} if that is smaller or no view is open. */
+  /** The minimum of {@code none} and the epochs of all open views. */
   long oldest(long none) {
     long oldest = none;
     for (Block block = first; block != null; block = block.next) {

@@ -2,7 +2,7 @@
 package io.cairn.kernel.index;
 
 /**
- * Keeps pages that the newest tree has replaced until no reader can reach them.
+ * Defers freeing replaced pages until no reader can reach them (epoch-based reclamation).
  *
  * <p>A page retired while batch {@code n} is written is part of states up to {@code n - 1}. It is
  * freed once every open view, and every view that can still be opened, shows state {@code n} or
@@ -40,13 +40,15 @@ final class Reclamation {
   }
 
   /**
-   * The batch that is being written. When it is published, it becomes the epoch of the new state.
+   * The number of the batch that is being written. When the batch is published, this number becomes
+   * the epoch of the new state.
    */
   long batch() {
     return batch;
   }
 
-  /** Whether a view of {@code epoch}, already announced in a slot, may be used. */
+  /** Whether a view of {@code epoch} may be used. The reader must already have announced the epoch
+   * in a slot. */
   boolean mayRead(long epoch) {
     return epoch >= pinnable;
   }

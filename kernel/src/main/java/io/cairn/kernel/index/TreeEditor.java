@@ -189,7 +189,8 @@ final class TreeEditor {
   }
 
   /**
-   * Writes rows into {@code page} and as many new pages as needed, which are then added to the
+   * Writes rows into {@code page} and as many new pages as needed. The new pages are then added to
+   * the
    * parent level.
    */
   private void spread(PageRows rows, int from, int to, int page, int inserted, PageRows promoted) {
@@ -208,7 +209,7 @@ final class TreeEditor {
 
   /**
    * Removes the rows from {@code from}, inclusive, to {@code to}, exclusive, of the current leaf.
-   * All of them are live. The path becomes invalid.
+   * All these rows must be live. The path becomes invalid.
    */
   void remove(int from, int to) {
     addAlive(from - to);
@@ -223,8 +224,8 @@ final class TreeEditor {
   }
 
   /**
-   * Replaces the rows of the current leaf by {@code rows}, which are a subset of them and may take
-   * less space. The path becomes invalid.
+   * Replaces the rows of the current leaf with {@code rows}. The new rows must be a subset of the
+   * old rows, and may take less space. The path becomes invalid.
    */
   void shrink(PageRows rows) {
     int leaf = path[depth];
@@ -257,7 +258,7 @@ final class TreeEditor {
     }
   }
 
-  /** Merges the path's page at {@code level} with a neighbour if it has become small. */
+  /** If the path's page at {@code level} has become small, merges that page with a neighbour. */
   private void merge(int level) {
     if (level == 0) {
       lowerRoot();

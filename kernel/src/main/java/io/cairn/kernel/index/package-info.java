@@ -4,7 +4,8 @@
  * heap.
  *
  * <p>A B+tree of 4 KiB pages, copied on write once per batch. Leaves hold prefix-compressed keys
- * and packed columns of the newest record of each key; older records are linked to it as a chain in
+ * and packed columns of the newest record of each key; older records are linked to the newest
+ * record as a chain in
  * history pages until a compaction drops them. Inner pages count the live keys below them, so
  * counting a range takes O(log n). A second tree has the keys of each lease.
  *

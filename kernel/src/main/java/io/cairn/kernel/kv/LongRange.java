@@ -35,15 +35,16 @@ import org.jspecify.annotations.Nullable;
  * when the transport asks for them. Records never change, so both passes give the same result. So a
  * long response is held in memory if memory is free, and is read twice otherwise.
  *
- * <p>The revision stays pinned until the response is complete, so that compaction does not free it.
+ * <p>The revision stays pinned until the response is complete, so that compaction does not free its
+ * records.
  * If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state starts again, and
  * a response that is already being sent fails.
  */
 @OnLane("owner")
 final class LongRange implements LongRangeResult {
   /**
-   * The maximum number of attempts to read the newest state if compactions keep removing the
-   * revision that is being read.
+   * The maximum number of attempts to read the newest state. A read is retried if a compaction
+   * removes its revision.
    */
   private static final int ATTEMPTS = 3;
 
@@ -58,7 +59,7 @@ final class LongRange implements LongRangeResult {
 
   private int attempt = 1;
 
-  /** The records read so far; null once there was no memory for them. */
+  /** The records read so far; null after memory has run out. */
   private @Nullable List<Bytes> held = new ArrayList<>();
 
   private long heldBytes;
@@ -166,7 +167,8 @@ final class LongRange implements LongRangeResult {
     }
   }
 
-  /** Keeps {@code kvs} as part of the response; null if no records are kept any more. */
+  /** Adds {@code kvs} to the buffered response, and returns all buffered records. Returns null if
+   * memory has run out. */
   private @Nullable List<Bytes> hold(List<Bytes> kvs) {
     List<Bytes> all = held;
     if (all == null) {

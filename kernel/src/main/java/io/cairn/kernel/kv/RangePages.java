@@ -32,14 +32,15 @@ final class RangePages implements RangeStream {
   private static final int FIRST_PART_KEYS = 10;
   static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
 
-  /** The position of the stream. Immutable, because the read of the next part may start again. */
+  /** The position of the stream. It is immutable, because the read of the next part may be retried.
+   */
   private record Place(Bytes key, long partKeys, long left, long latest, long count) {
     boolean isStart() {
       return count < 0;
     }
   }
 
-  /** A part, the position after it, and the memory that it has reserved. */
+  /** A part, the stream's position after the part, and the memory reserved for the part. */
   private record Step(Part part, Place after, long taken) {}
 
   private final ReadExecutor reads;
@@ -51,7 +52,7 @@ final class RangePages implements RangeStream {
   private Place place;
   // The memory reserved for the previous part. Only one thread uses this field at a time.
   private long taken;
-  // The revision of all parts, pinned when the first one is read. Only one thread uses this field
+  // The revision of all parts, pinned when the first part is read. Only one thread uses this field
   // at a time.
   private RevisionPins.@Nullable Pin pin;
 
@@ -161,7 +162,7 @@ final class RangePages implements RangeStream {
   }
 
   /**
-   * The part of {@code request} from {@code key} on; the request is in key order and has no
+   * The part of {@code request} from {@code key} on. The request must be in key order and have no
    * filters.
    */
   static RangeRequest rest(RangeRequest request, Bytes key, long limit) {

@@ -33,7 +33,8 @@ final class ReadExecutor {
   /** The maximum number of keys that a read on the caller's thread may visit. */
   static final int SHORT_KEYS = 256;
 
-  /** The largest response of a read on the caller's thread, unless it is a single record. */
+  /** The maximum response size of a read on the caller's thread. A response with a single record is
+   * exempt. */
   private static final int SHORT_BYTES = 64 << 10;
 
   /** The memory overhead of a record, in bytes. */
@@ -46,8 +47,8 @@ final class ReadExecutor {
   static final long FREE_BYTES = 64 << 10;
 
   /**
-   * The maximum number of attempts to read the newest state if compactions keep removing the
-   * revision that is being read.
+   * The maximum number of attempts to read the newest state. A read is retried if a compaction
+   * removes its revision.
    */
   private static final int ATTEMPTS = 3;
 
@@ -55,7 +56,7 @@ final class ReadExecutor {
   @FunctionalInterface
   interface Read<R> {
     /**
-     * Reads; may run more than once, each time from the start.
+     * Executes the read. This method may run more than once, each time from the start.
      *
      * @return null if {@code records} gave up, or if the read is long although {@link
      *     Records#isShort} is true
@@ -93,7 +94,7 @@ final class ReadExecutor {
 
   /**
    * Reads the newest state. A long response reserves memory; if there is not enough, the read waits
-   * for it and starts again.
+   * for memory and starts again.
    */
   <R> CompletableFuture<R> run(Caller caller, Read<R> read) {
     CompletableFuture<R> done = tryShort(read);
@@ -126,7 +127,7 @@ final class ReadExecutor {
    * Keeps {@code revision} readable for a response in several parts, until the pin is closed or the
    * call ends.
    *
-   * @throws StoreException if it has been compacted already
+   * @throws StoreException if the revision has been compacted already
    */
   RevisionPins.Pin pin(Caller caller, long revision) {
     RevisionPins.Pin pin = pins.pin(revision);
@@ -134,7 +135,7 @@ final class ReadExecutor {
     return pin;
   }
 
-  /** Receives a part or the failure to read it: one of the two is null. */
+  /** Receives the outcome of reading a part. Either the part or the failure is null. */
   @FunctionalInterface
   interface PartTaker<R> {
     void take(@Nullable R part, @Nullable StoreException failure);
@@ -269,7 +270,7 @@ final class ReadExecutor {
     /**
      * Creates a source of records for a read by {@code caller}.
      *
-     * @param counted whether memory has to be reserved for them
+     * @param counted whether memory has to be reserved for the records
      */
     Anywhere(Caller caller, boolean counted) {
       this.caller = caller;

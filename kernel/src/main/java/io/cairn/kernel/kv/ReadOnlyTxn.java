@@ -92,7 +92,8 @@ final class ReadOnlyTxn {
   }
 
   /**
-   * Checks a revision with a quirk of etcd: here a negative revision does not mean the latest
+   * Checks a revision. The check reproduces a quirk of etcd: here a negative revision does not mean
+   * the latest
    * revision, and is compared like any other number.
    */
   private void check(long revision) {

@@ -14,7 +14,7 @@ final class ReadRevision {
   /**
    * The revision to pass to the index.
    *
-   * @param asked as in the request; not positive for the latest
+   * @param asked the requested revision; zero or negative means the latest
    * @throws StoreException if that revision does not exist yet, or was compacted
    */
   static long of(long asked, State state) {

@@ -103,7 +103,8 @@ final class RequestChecks {
     return null;
   }
 
-  /** Whether both branches only read; a transaction with nested ones counts as writing. */
+  /** Whether both branches only read. A transaction that contains nested transactions counts as a
+   * write. */
   static boolean isReadOnly(TxnRequest txn) {
     return isReadOnly(txn.success()) && isReadOnly(txn.failure());
   }

@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the rule that a list of operations must not put a key twice, nor put a key that it
- * deletes. The rule has the same gaps as in etcd: the branches of one nested transaction exclude
- * each other and may put the same key; a put is not compared with deletes of later siblings; and a
- * delete of all keys from a given key on is treated as covering no keys, because its range end is
+ * deletes. The rule has the same gaps as in etcd. First, the branches of one nested transaction
+ * exclude
+ * each other and may put the same key. Second, a put is not compared with deletes of later
+ * siblings. Third, an open-ended range delete is treated as covering no keys, because its range end
+ * is
  * taken literally.
  */
 final class TxnOverlaps {
@@ -96,7 +98,8 @@ final class TxnOverlaps {
     return false;
   }
 
-  /** Adds the puts of {@code other}, and may take over its set; true if any was put before. */
+  /** Adds the puts of {@code other}, and returns true if any of those keys was already put. This
+   * object may take over the set of {@code other}. */
   private boolean addPuts(TxnOverlaps other) {
     TreeSet<Bytes> fewer = other.puts;
     if (fewer.size() > puts.size()) {
@@ -128,7 +131,7 @@ final class TxnOverlaps {
     }
   }
 
-  /** Adds an interval, joining it with those that it touches. */
+  /** Adds an interval, and merges it with overlapping or adjacent intervals. */
   private void addDelete(Bytes from, Bytes to) {
     Bytes start = from;
     Bytes end = to;

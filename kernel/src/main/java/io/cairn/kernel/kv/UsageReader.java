@@ -35,8 +35,8 @@ final class UsageReader {
   private UsageReader() {}
 
   /**
-   * Measures the range. Returns null if the calling thread must not block and the request needs
-   * more than the number of keys.
+   * Measures the range. Returns null if the calling thread must not block and the request asks for
+   * anything besides the key count.
    */
   static @Nullable RangeUsage read(
       RangeUsage.Request request, StateView view, ReadExecutor.Records records) {

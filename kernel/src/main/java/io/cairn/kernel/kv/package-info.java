@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The key-value service: checks requests in etcd's order, then passes writes to consensus and reads
- * published state, on the caller's thread if the range is short and in memory, else on a read lane.
+ * The key-value service. It validates requests in the same order as etcd, passes writes to
+ * consensus, and serves reads from the published state. A short range that is in memory is read on
+ * the caller's thread. Other reads run on a read lane.
  *
- * <p>It changes no state itself and never blocks. Start at {@link io.cairn.kernel.kv.KvFacade}.
+ * <p>The service changes no state itself and never blocks. Start at {@link
+ * io.cairn.kernel.kv.KvFacade}.
  */
 @NullMarked
 package io.cairn.kernel.kv;

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
  */
 @FunctionalInterface
 public interface AttachedKeys {
-  /** Whether {@code test} holds for every key of the lease; called in byte order until it fails. */
+  /** Whether {@code test} holds for every key of the lease. Keys are tested in byte order until the
+   * first failure. */
   boolean allMatch(long lease, Predicate<Bytes> test);
 
   /** The keys of the newest published state. Any thread. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * because the largest TTL does not fit into nanoseconds; rounding never lets a lease expire early.
  *
  * <p><b>Threads.</b> Any thread may call the methods. One lock is held for one operation on a map
- * and a heap, except in {@link #promote}, which adds all leases. No callbacks run under it.
+ * and a heap, except in {@link #promote}, which adds all leases. No callbacks run under the lock.
  */
 @ThreadSafe
 final class LeaseClock implements LeaseRegistry.Listener {
@@ -121,7 +121,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
   /**
    * Starts to keep deadlines. Every lease gets its full TTL, or the time that a checkpoint
    * recorded, plus {@code extensionMillis}, so that its client has time to find this leader. If
-   * there are many leases, their deadlines are spread, so that those that expired while there was
+   * there are many leases, their deadlines are spread, so that leases that expired while there was
    * no leader are not all revoked at once.
    */
   void promote(long newTerm, List<Lease> leases, long extensionMillis) {
@@ -144,7 +144,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
     }
   }
 
-  /** Delays deadlines until no second has more than {@link #EXPIRIES_PER_SECOND} of them. */
+  /** Delays deadlines so that at most {@link #EXPIRIES_PER_SECOND} fall within any one second. */
   private static void spread(List<Deadline> all) {
     all.sort(Comparator.<Deadline>comparingLong(d -> d.atMillis).thenComparingLong(d -> d.id));
     int perSecond = Scale.count(EXPIRIES_PER_SECOND);
@@ -192,8 +192,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
         return;
       }
       waiting = deadline.waiting;
-      // The lease's check stays in the priority queue until it is due. A client that grants and
-      // revokes long-lived leases in a loop would make the queue grow without bound, so stale
+      // The lease's check stays in the priority queue until the check is due. A client that grants
+      // and revokes long-lived leases in a loop would make the queue grow without bound. So stale
       // checks are removed when they outnumber the leases.
       if (checks.size() > 2 * deadlines.size() + Scale.count(SPREAD_FROM)) {
         checks.removeIf(check -> deadlines.get(check.deadline().id) != check.deadline());
@@ -308,9 +308,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * The remaining time of a lease, rounded towards zero; negative if it is overdue.
+   * The remaining time of a lease, rounded towards zero; negative if the lease is overdue.
    *
-   * @return milliseconds, or null if this member has no deadline for it
+   * @return milliseconds, or null if this member has no deadline for the lease
    */
   @Nullable Long remainingMillis(long id) {
     long now = nowMillis();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Proposes to revoke expired leases, at etcd's rate.
  *
- * <p>A failed revoke is not repeated at once: the lease clock reports the lease as expired again
- * after the request timeout, if it still exists.
+ * <p>A failed revoke is not retried at once. If the lease still exists after the request timeout,
+ * the lease clock reports it as expired again.
  */
 @OnLane("lease")
 final class LeaseExpiry {

@@ -71,8 +71,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final LeaseMetrics metrics = new LeaseMetrics();
 
   /**
-   * Subscribes to the lease registry, to published states and to changes of the leader, so it must
-   * be created before the first entry is applied.
+   * Subscribes to the lease registry, to published states and to changes of the leader. The service
+   * must therefore be created before the first entry is applied.
    *
    * @param leaseTime the clock by which leases expire
    */
@@ -361,7 +361,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
   /**
    * Refuses the caller if the member's status or access control requires it; otherwise continues
-   * with its identity.
+   * with the caller's identity.
    */
   private <R> CompletableFuture<R> identify(
       Caller caller, Function<Identity, CompletableFuture<R>> action) {

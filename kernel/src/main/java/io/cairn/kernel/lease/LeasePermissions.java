@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * it alive, controls the lifetime of its keys.
  *
  * <p>A lease may have very many keys, so checking all of them at each put would be slow. The
- * registry therefore stores the last user that was allowed to write all of them: while the same
+ * registry therefore caches the last user that was allowed to write all the keys. While the same
  * user attaches keys, no key is checked twice.
  */
 @ThreadSafe
@@ -36,7 +36,8 @@ public final class LeasePermissions {
     this.attached = attached;
   }
 
-  /** The reason why {@code identity} may not write every key of the lease, or null. */
+  /** Checks that {@code identity} may write every key of the lease. Returns the reason for refusal,
+   * or null. */
   public @Nullable Reason rejectionToWrite(AccessView access, Identity identity, long lease) {
     return isWriter(access, identity, lease)
         ? null
@@ -51,8 +52,8 @@ public final class LeasePermissions {
   }
 
   /**
-   * Whether checking at most {@link #SHORT_KEYS} keys shows that {@code identity} may write every
-   * key of the lease.
+   * Whether a quick check proves that {@code identity} may write every key of the lease. The check
+   * visits at most {@link #SHORT_KEYS} keys.
    */
   boolean isSurelyWriter(AccessView access, Identity identity, long lease) {
     if (isWriter(access, identity, lease)) {
@@ -83,7 +84,8 @@ public final class LeasePermissions {
     return refusal;
   }
 
-  /** The reason why {@code identity} may not read every key of the lease, or null. */
+  /** Checks that {@code identity} may read every key of the lease. Returns the reason for refusal,
+   * or null. */
   @Nullable Reason rejectionToRead(AccessView access, Identity identity, long lease) {
     return rejectionFor(access, identity, keysOf(lease), Access.Read::new);
   }
@@ -92,7 +94,8 @@ public final class LeasePermissions {
     return test -> attached.allMatch(lease, test);
   }
 
-  /** The reason why {@code identity} may not read one of {@code keys}, or null. */
+  /** Checks that {@code identity} may read all of {@code keys}. Returns the reason for refusal, or
+   * null. */
   static @Nullable Reason rejectionToRead(AccessView access, Identity identity, List<Bytes> keys) {
     return rejectionFor(access, identity, test -> keys.stream().allMatch(test), Access.Read::new);
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs reads that may visit all leases, or all keys of a lease, on the read lanes. On the calling
- * thread they would delay other clients or members.
+ * Runs long lease reads on the read lanes. These reads may visit all leases, or all keys of a
+ * lease. On the calling thread they would delay other clients or members.
  */
 @ThreadSafe
 final class LeaseReads {

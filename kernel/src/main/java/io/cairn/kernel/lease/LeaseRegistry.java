@@ -37,7 +37,8 @@ public final class LeaseRegistry {
    * @param ttlSeconds the granted TTL
    * @param remainingSeconds the remaining time according to the last checkpoint; 0 if there was
    *     none since the last renewal
-   * @param grantIndex the log entry that granted it, which distinguishes it from other leases with
+   * @param grantIndex the log entry that granted the lease. The index distinguishes the lease from
+   * other leases with
    *     the same id
    */
   public record Lease(long id, long ttlSeconds, long remainingSeconds, long grantIndex) {}
@@ -45,7 +46,7 @@ public final class LeaseRegistry {
   /** A user that may write every key of a lease, as of a revision of access control. */
   record Writer(String user, long accessRevision) {}
 
-  /** Called for each change, on the apply lane, before it is published. */
+  /** Called on the apply lane for each change, before the change is published. */
   public interface Listener {
     /** Called when a lease was granted. */
     void granted(Lease lease);
@@ -133,7 +134,7 @@ public final class LeaseRegistry {
 
   /**
    * Stores a user that may write every key of a lease, or null if no such user is known. The stored
-   * user stays valid while no other user attaches keys. Apply lane.
+   * user stays valid while no other user attaches keys. Runs on the apply lane.
    */
   void noteWriter(long id, @Nullable Writer writer) {
     synchronized (leases) {
@@ -154,7 +155,7 @@ public final class LeaseRegistry {
   }
 
   /**
-   * Grants a lease. Apply lane.
+   * Grants a lease. Runs on the apply lane.
    *
    * @param ttlSeconds the TTL, which the proposer has raised to the minimum already
    * @param index the entry that is being applied
@@ -178,7 +179,7 @@ public final class LeaseRegistry {
   }
 
   /**
-   * Revokes a lease; the caller deletes its keys. Apply lane.
+   * Revokes a lease; the caller deletes its keys. Runs on the apply lane.
    *
    * @throws StoreException if the lease does not exist
    */
@@ -198,7 +199,8 @@ public final class LeaseRegistry {
 
   /**
    * Records the remaining time of a lease; 0 restores its full TTL. Ignored if the lease does not
-   * exist, because it may have been revoked while the checkpoint was in flight. Apply lane.
+   * exist, because it may have been revoked while the checkpoint was in flight. Runs on the apply
+   * lane.
    */
   public void checkpoint(long id, long remainingSeconds, List<Mutation> mutations) {
     Lease noted;

@@ -31,9 +31,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the service that only the leader can provide, because it keeps the deadlines:
- * renewing leases and reporting their remaining time, for its own clients and for those of other
- * members.
+ * Renews leases and reports their remaining time. Only the leader keeps the deadlines, so it serves
+ * these requests for the clients of all members.
  *
  * <p>A renewal promises the whole TTL from the moment of the request. So after the request, a
  * majority has to confirm that this member still leads. Any later leader therefore takes office
@@ -120,7 +119,7 @@ final class LeaseRenewer {
   /**
    * Renews a lease.
    *
-   * @param revision for the header of the response
+   * @param revision the revision for the header of the response
    * @param again runs instead of completing the response if this member no longer leads
    */
   void renew(long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
@@ -169,7 +168,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * Whether this member leads in {@code term}. After a read index has arrived, true proves that the
+   * Whether this member leads in {@code term}. If this is true after a read index has arrived, then
+   * the
    * member led when it requested the index (C16).
    */
   private boolean leadsIn(long term) {

@@ -7,7 +7,7 @@
  * deadlines, and {@link io.cairn.kernel.lease.LeaseExpiry} proposes to revoke expired leases.
  * Renewals are not logged; a new leader restarts the TTL of every lease.
  *
- * <p>Nothing here knows how keys are stored or deleted: the key index knows which ones are attached
+ * <p>Nothing here knows how keys are stored or deleted: the key index knows which keys are attached
  * to a lease, and applying a revoke deletes them. Start at {@code LeaseRegistry}, then {@code
  * LeaseClock}.
  */

@@ -18,8 +18,8 @@ import java.util.List;
 /**
  * The raised alarms: replicated, persistent, and cleared only by command.
  *
- * <p>Owned by the apply lane: methods that change the registry run there and add the rows to store
- * to the caller's list. Any thread may read.
+ * <p>The apply lane owns the registry. Methods that change the registry run on that lane and add
+ * their mutations to the caller's list. Any thread may read.
  *
  * <p>An alarm is stored under its kind (1 no space, 2 corrupt) and member id (8 bytes, big endian).
  */
@@ -77,14 +77,16 @@ public final class AlarmRegistry {
   }
 
   /**
-   * Whether a corruption alarm is raised, which means that the members' data differs. Any thread.
+   * Whether a corruption alarm is raised, which means that the members' data differs. Any thread
+   * may call this method.
    */
   @OnLane("any")
   public boolean isCorrupt() {
     return raised.corrupt;
   }
 
-  /** The alarms of {@code kind}, or all alarms if it is {@link Alarm.Kind#NONE}. Any thread. */
+  /** The alarms of {@code kind}, or all alarms for {@link Alarm.Kind#NONE}. Any thread may call
+   * this method. */
   @OnLane("any")
   public List<Alarm> list(Alarm.Kind kind) {
     List<Alarm> all = raised.alarms;

@@ -13,8 +13,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash over the complete content of a member, independent of its engine: CRC-32C over each
- * table's name and its entries' keys and values, tables by name. Numbers that change without writes
+ * The hash over the complete content of a member, independent of its engine. It is the CRC-32C of
+ * each table's name, keys and values. Tables are hashed in name order. Numbers that change without
+ * writes
  * are excluded: applied index and term, and the progress of freeing records.
  *
  * <p>Members whose compactions have progressed differently have different hashes; compare them by
@@ -52,7 +53,7 @@ final class ContentHash implements EngineScan<Integer> {
         entries = null;
         table++;
       } else {
-        // Each accessor of a cursor may copy the entry, so call it once.
+        // Call each accessor of the cursor only once, because every call may copy the entry.
         Bytes key = from.key();
         if (!TABLES.get(table).equals(Tables.META) || !LEFT_OUT.contains(key)) {
           Bytes value = from.value();

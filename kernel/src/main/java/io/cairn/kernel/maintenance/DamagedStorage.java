@@ -30,13 +30,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a running member out of service when its engine is damaged or has diverged, if the cluster
- * can do without it. The member stops through an exception on a lane, as after any failure of the
+ * can spare the member. The member stops through an exception on a lane, as after any failure of
+ * the
  * engine.
  *
  * <p>A member that will be rebuilt stops only if a majority of the voters respond that their
- * engines are sound, that is, not known to be damaged. It reports its own engine as damaged before
- * it asks them. So two members that find damage at the same time do not count each other as sound.
- * Until it may stop, the member keeps voting, transfers leadership whenever it leads, and is not
+ * engines are sound, that is, not known to be damaged. The member reports its own engine as damaged
+ * before asking the voters. So two members that find damage at the same time do not count each
+ * other as sound.
+ * Until it is allowed to stop, the member keeps voting, transfers leadership whenever it leads, and
+ * is not
  * ready.
  */
 @ThreadSafe
@@ -123,8 +126,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * Called when a majority of the members has different data at {@code revision}. The member
-   * refuses clients from then on, if it can be rebuilt.
+   * Called when a majority of the members has different data at {@code revision}. If this member's
+   * engine can be rebuilt, the member refuses clients from then on.
    */
   public void contradicted(long revision) {
     var _ =
@@ -143,7 +146,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
         "a majority of the members has other data at revision " + revision);
   }
 
-  /** Whether this member rebuilds its engine, and every voter that may lead can send a snapshot. */
+  /** Whether this member's engine can be rebuilt. Rebuilding must be enabled, and every voter that
+   * may become the leader must be able to send a snapshot. */
   public CompletionStage<Boolean> canRebuild() {
     if (distrust == null || !consensus.needsMajority()) {
       return CompletableFuture.completedFuture(distrust != null);
@@ -151,7 +155,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     return takeCensus().thenApply(census -> census.older().isEmpty());
   }
 
-  /** Tells another member that has found damage whether this member's engine is sound. */
+  /** Reports whether this member's engine is sound. Another member asks for this when it has found
+   * damage. */
   public PeerResponse soundness() {
     return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();
   }
@@ -202,7 +207,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     });
   }
 
-  /** Transfers leadership, if this member leads, to the sound voter with the longest log. */
+  /** If this member leads, transfers leadership to the sound voter with the longest log. */
   private CompletionStage<Void> handOver(Census census) {
     return (census.sound().isEmpty() ? census.older() : census.sound())
         .stream()

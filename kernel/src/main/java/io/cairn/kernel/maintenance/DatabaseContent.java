@@ -77,8 +77,8 @@ public final class DatabaseContent {
   }
 
   /**
-   * The records of complete revisions: those beyond the stored revision belong to an unfinished
-   * entry.
+   * The records of complete revisions. Records beyond the stored revision are excluded, because
+   * they belong to an unfinished entry.
    */
   private Cursor revisions() {
     long revision = number(Tables.REVISION, 1);
@@ -132,7 +132,7 @@ public final class DatabaseContent {
 
   /**
    * The cluster bucket. It omits the agreed cluster version: an etcd older than that version would
-   * not start, and restored members agree on it again.
+   * not start, and restored members agree on a version again.
    */
   private NavigableMap<Bytes, Bytes> cluster() {
     NavigableMap<Bytes, Bytes> entries = new TreeMap<>();

@@ -20,16 +20,17 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quota, a bound on the space that the engine uses. Free space within its files is not counted:
- * later records will use it, and an engine that never returns it to the file system would otherwise
- * stay over the quota after any compaction.
+ * The quota, a bound on the space that the engine uses. Free space within the engine's files is not
+ * counted, because later records will reuse that space. Otherwise an engine that never shrinks its
+ * files would stay over the quota after any compaction.
  *
  * <p>The engine must not be queried on the request path, so its size is sampled ten times a second.
  * Sampling runs while writes arrive. It also runs while the size is near the quota, because
  * compaction or defragmentation may reduce the size at any time. Between two samples, the estimated
  * size of each admitted write is added to the last sample.
  *
- * <p>The alarm stops writes on all members until an operator clears it. So it is raised only on the
+ * <p>The alarm stops writes on all members until an operator clears it. So the alarm is raised only
+ * on the
  * basis of a recent sample from an engine that has not failed.
  */
 @ThreadSafe
@@ -48,7 +49,7 @@ public final class EngineQuota implements Quota {
   // The estimated bytes of the writes admitted since the last sample. Any thread adds to it, and
   // the lane resets it.
   private final LongAdder admitted = new LongAdder();
-  // Whether a sample is scheduled; the thread that sets it schedules one.
+  // Whether a sample is scheduled. The thread that sets this flag schedules the sample.
   private final AtomicBoolean sampling = new AtomicBoolean();
   // The engine's size at the last sample. Written by the lane and read by all threads; {@code
   // admitted} accounts for later writes.

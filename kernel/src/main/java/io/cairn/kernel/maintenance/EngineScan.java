@@ -12,7 +12,7 @@ import io.cairn.spi.storage.StorageView;
  */
 @OnLane("background")
 interface EngineScan<R> extends AutoCloseable {
-  /** Starts to read a view, which the caller of this method closes. */
+  /** Starts a scan of a view. The caller is responsible for closing the view. */
   @FunctionalInterface
   interface Opener<R> {
     /** Throws {@link io.cairn.spi.store.StoreException} if the view cannot serve the request. */

@@ -24,7 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs hashes and backups, which read large parts of the engine. Each opens its own view, once the
+ * Runs hashes and backups, which read large parts of the engine. Each scan opens its own view, once
+ * the
  * engine holds everything that was published before the request. The scans take turns on the
  * background lane.
  */
@@ -79,7 +80,8 @@ final class EngineScans {
   }
 
   /**
-   * Ends open scans and refuses new ones. Completes when no view is open any more; the background
+   * Cancels open scans and refuses new ones. Completes when no view is open any more; the
+   * background
    * lane must run until then.
    */
   CompletableFuture<Void> stop() {

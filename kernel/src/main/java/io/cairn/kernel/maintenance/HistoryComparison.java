@@ -186,8 +186,8 @@ public final class HistoryComparison {
 
   /**
    * The responding members whose data differs from this member's. The stage fails with {@link
-   * io.cairn.spi.storage.StorageException.Damaged} if a majority contradicts this member, and its
-   * engine can be rebuilt.
+   * io.cairn.spi.storage.StorageException.Damaged} if a majority contradicts this member, and this
+   * member's engine can be rebuilt.
    */
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
@@ -314,7 +314,8 @@ public final class HistoryComparison {
       if (member == context.options().memberId()) {
         damage.contradicted(revision);
       } else {
-        // If this request fails, it is sent again by the next comparison that finds the difference.
+        // If this request fails, the next comparison that finds the difference sends the request
+        // again.
         var _ = calls.ask(member, new PeerRequest.Contradicted(revision), RESPONSE_NANOS_MAX);
       }
     }

@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash over the history of keys up to a revision R, which is the same on all members and equal
+ * The hash over the history of keys up to a revision R. The hash is the same on all members and
+ * equal
  * to etcd's hash.
  *
  * <p>{@link RecordHasher} decides which records are included. It needs the index. The index is
@@ -63,7 +64,8 @@ final class HistoryHash implements EngineScan<Outcome> {
   }
 
   /**
-   * Starts to hash {@code view} up to {@code wanted}, 0 for all of it.
+   * Starts to hash {@code view} up to the revision {@code wanted}. A value of 0 hashes the whole
+   * view.
    *
    * @param indexes provides the newest state of the index, pinned
    * @throws StoreException if {@code wanted} is a future or a compacted revision

@@ -37,7 +37,7 @@ final class LeaderTransfer {
   }
 
   /**
-   * Transfers leadership before this member stops, to the connected voter with the longest log.
+   * Before this member stops, transfers leadership to the connected voter with the longest log.
    * Completes at once if this member does not lead or no voter is connected.
    */
   CompletionStage<Void> beforeStop() {

@@ -170,8 +170,8 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   @Override
   public CompletableFuture<Void> defragment(Caller caller) {
-    // Operators compact and defragment a full store, then disarm its alarm. The alarm would be
-    // raised again if the space were not free by then.
+    // Wait until compactions have freed their records. Operators compact and defragment a full
+    // store, then disarm its alarm. The space must be free by then, or the alarm is raised again.
     return administer(
         caller, () -> StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim()));
   }

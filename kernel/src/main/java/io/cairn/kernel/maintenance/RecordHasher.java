@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is the CRC-32C over the name of etcd's bucket and then the key and the bytes of each
  * record. Below the compact revision C, a member may or may not have freed the unreadable records
- * yet. So below C the hash includes only records that no member has freed: for each key, the record
+ * yet. So below C the hash includes only records that every member still has: for each key, the
+ * record
  * that is current at R. If no key exists at R, etcd instead includes the records that compaction
- * left at C. The exception is a hash that etcd computes during a compaction to R, if a key was
- * deleted at R itself.
+ * left at C. That fallback does not apply if the hash is computed during a compaction to R and a
+ * key was deleted at R itself.
  */
 @OnLane("caller")
 public final class RecordHasher {
@@ -63,7 +64,7 @@ public final class RecordHasher {
   /**
    * Adds the next record, if every member is certain to have it.
    *
-   * @param key as it is stored, a {@link RevisionKey}
+   * @param key the stored key of the record, a {@link RevisionKey}
    * @param index the key index, readable at the compact revision and later; null if there never was
    *     a compaction
    */

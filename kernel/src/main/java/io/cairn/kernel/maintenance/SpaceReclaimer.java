@@ -36,8 +36,8 @@ final class SpaceReclaimer {
   }
 
   /**
-   * Completes when the space that was unused at the time of the call has been returned, as far as
-   * possible.
+   * Completes when the engine has released as much as it can of the space that was unused at the
+   * time of the call.
    */
   CompletableFuture<Void> reclaim() {
     CompletableFuture<Void> mine = new CompletableFuture<>();

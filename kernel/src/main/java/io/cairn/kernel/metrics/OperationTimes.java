@@ -9,7 +9,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Measures how long operations of each kind take, successful and refused ones separately. */
+/** Measures the latency of each kind of operation. Successful and refused operations are measured
+ * separately. */
 @ThreadSafe
 final class OperationTimes {
   private final Map<OperationKind, Outcomes> kinds = new EnumMap<>(OperationKind.class);
@@ -17,8 +18,8 @@ final class OperationTimes {
   private record Outcomes(Histogram refused, Histogram successful) {}
 
   /**
-   * Creates histograms whose first bucket bound is {@code firstBound} seconds. Each of the {@code
-   * bounds} bounds is twice the previous one.
+   * Creates histograms with {@code bounds} exponential bucket bounds. The first bound is {@code
+   * firstBound} seconds, and each later bound is twice the previous one.
    */
   OperationTimes(double firstBound, int bounds) {
     for (OperationKind kind : OperationKind.values()) {

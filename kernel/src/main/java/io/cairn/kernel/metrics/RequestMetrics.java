@@ -57,7 +57,7 @@ public final class RequestMetrics {
     }
   }
 
-  /** Records a request when its response completes, which may be later. */
+  /** Records a request when its response completes. That may happen after this method returns. */
   public <R> CompletableFuture<R> ending(
       OperationKind kind, long begunNanos, CompletableFuture<R> result) {
     if (result.isDone()) {

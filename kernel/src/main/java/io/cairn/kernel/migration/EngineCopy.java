@@ -19,7 +19,8 @@ import java.util.function.LongConsumer;
 /**
  * Copies the tables of an engine that has no writer, and compares two engines.
  *
- * <p><b>Blocking.</b> As long as it takes to read and write everything. <b>Failure.</b> {@link
+ * <p><b>Blocking.</b> The methods block until everything has been read and written. <b>Failure.</b>
+ * {@link
  * StorageException}; a record that does not match its checksum is {@link StorageException.Damaged},
  * so damage is not copied.
  */
@@ -74,7 +75,8 @@ public final class EngineCopy {
     return rows;
   }
 
-  /** Copies everything from {@code source} into the empty {@code target}, and makes it durable. */
+  /** Copies everything from {@code source} into the empty {@code target}, and makes the copy
+   * durable. */
   public static Content copy(StorageEngine source, StorageEngine target, Progress progress) {
     return copy(source, target, BATCH_BYTES, progress);
   }
@@ -122,7 +124,7 @@ public final class EngineCopy {
   /**
    * Reads both engines to the end, side by side.
    *
-   * @throws IllegalStateException naming the first row in which they differ
+   * @throws IllegalStateException if the engines differ; the message names the first differing row
    */
   public static Content compare(StorageEngine one, StorageEngine other, Progress progress) {
     EngineCopy comparison = new EngineCopy(progress);

@@ -3,7 +3,8 @@
  * Copies the content of one engine into another, table by table, while there is no writer.
  *
  * <p>All backends hold the same tables with the same content, so nothing is converted: two engines
- * are equal if all keys and values are. This package does not know backends or directories; {@link
+ * are equal if they have the same keys and values. This package does not know backends or
+ * directories; {@link
  * io.cairn.kernel.directory.EngineSwap} handles the directory. Start reading at {@link
  * io.cairn.kernel.migration.EngineCopy}.
  */

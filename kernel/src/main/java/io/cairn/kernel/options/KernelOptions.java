@@ -45,15 +45,15 @@ public record KernelOptions(
   /**
    * The member's own attributes, and the checks of membership changes.
    *
-   * @param name its name
-   * @param clientUrls its URLs for clients
+   * @param name the member's name
+   * @param clientUrls the member's client URLs
    * @param strictReconfigCheck whether changes that endanger the quorum are refused
    * @param learnersMax the maximum number of learners
    * @param leaseCheckpoints whether the leader records the remaining time of long-lived leases
    * @param corruptionAlarms whether members whose history differs from the others' raise an alarm,
    *     which stops writes; otherwise the difference is only logged
-   * @param joinedMembers the members that this one learned of when it joined, used until its
-   *     registry has them
+   * @param joinedMembers the members that this member learned of when it joined. The list is used
+   * until the registry has those members
    * @param comparisons how often the leader compares the members' data
    */
   public record Cluster(
@@ -114,8 +114,8 @@ public record KernelOptions(
    * How often the leader compares the members' data.
    *
    * @param freedNanos the interval for comparing the hashes of compacted history, which is cheap
-   * @param contentNanos the interval for comparing all data, which every member has to read for
-   *     that; 0 disables it
+   * @param contentNanos the interval for comparing all data; 0 disables the comparison. Each
+   * comparison makes every member read all its data
    */
   public record Comparisons(long freedNanos, long contentNanos) {
     /** etcd's default intervals. */
@@ -132,8 +132,8 @@ public record KernelOptions(
    * The parameters of watches.
    *
    * @param progressMillis the interval of progress notifications
-   * @param fragmentBytes the encoded size from which a response is split for a watcher that allows
-   *     it
+   * @param fragmentBytes the encoded size at which a response is split, if the watcher allows
+   * fragments
    */
   public record Watch(int progressMillis, int fragmentBytes) {
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
@@ -162,8 +162,8 @@ public record KernelOptions(
   /**
    * Bounds of memory. The transport bounds the memory of responses.
    *
-   * @param recentBytes the newest history that stays in memory after it has been flushed
-   * @param cacheBytes the value cache
+   * @param recentBytes the amount of recent history that stays in memory after it has been flushed
+   * @param cacheBytes the size of the value cache
    * @param indexBytes the size of the key index at which puts are refused
    */
   public record Memory(long recentBytes, long cacheBytes, long indexBytes) {

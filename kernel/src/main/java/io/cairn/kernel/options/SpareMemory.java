@@ -11,9 +11,9 @@ public interface SpareMemory {
   SpareMemory NONE = borrowedBytes -> 0;
 
   /**
-   * Returns the current limit on borrowed memory, including {@code borrowedBytes}. It is called on
-   * a lane about once a second while the member borrows memory or could use some, and may block
-   * briefly.
+   * Returns the current limit on borrowed memory, including {@code borrowedBytes}. This method is
+   * called on a lane about once a second while the member has borrowed memory or wants to borrow.
+   * It may block briefly.
    */
   long limitBytes(long borrowedBytes);
 }
