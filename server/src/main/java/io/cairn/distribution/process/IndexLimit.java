@@ -6,15 +6,15 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.spi.environment.EventLog;
 
 /**
- * Determines the memory limit of the key index, which lies outside the memory budget.
+ * Determines the memory limit of the key index. The index does not count toward the memory budget.
  *
  * @param systemBytes the memory of the machine or control group; 0 if it is unknown
  * @param budgetBytes the memory budget in effect
  */
 public record IndexLimit(long systemBytes, long budgetBytes) {
   /**
-   * The factor by which the index can briefly grow. A large deletion copies the pages that it
-   * changes and adds history, and a snapshot is loaded while the old index is still in use.
+   * The factor by which the index can briefly grow. A large deletion adds history and copies the
+   * index pages that it changes. Also, a snapshot is loaded while the old index is still in use.
    */
   private static final int PEAK_FACTOR = 3;
 
@@ -44,7 +44,8 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
     return Math.clamp(share, BYTES_MIN, BYTES_MAX);
   }
 
-  /** Warns if the system may kill the member before any of its own limits is reached. */
+  /** Warns if the system may run out of memory and kill the member before the member reaches any of
+   * its own limits. */
   public void warnIfShort(long configured, EventLog log) {
     long index = bytes(configured);
     if (systemBytes > 0 && systemBytes < budgetBytes + index) {

@@ -27,7 +27,8 @@ public final class JournalOutput extends OutputStream {
 
   private static final int INFORMATION = 6;
 
-  /** The number of bytes searched for the level marker, which precedes any user-supplied text. */
+  /** The number of leading bytes that are searched for the level marker. The marker precedes any
+   * user-supplied text. */
   private static final int HEAD_BYTES = 80;
 
   private final String socket;

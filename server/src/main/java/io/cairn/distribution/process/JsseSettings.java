@@ -2,13 +2,15 @@
 package io.cairn.distribution.process;
 
 /**
- * Lifts restrictions of the JDK's TLS that etcd does not have, and that only system properties
- * control. The properties apply to the whole JVM, so an embedded server does not set them.
+ * Lifts restrictions that the JDK's TLS has and etcd's does not. Only system properties control
+ * these restrictions. The properties apply to the whole JVM, so an embedded server does not set
+ * them.
  */
 public final class JsseSettings {
   private JsseSettings() {}
 
-  /** Must be called before the first use of TLS. Properties that the operator has set are kept. */
+  /** Sets the properties, except those that the operator has already set. Call this before the
+   * first use of TLS. */
   public static void apply() {
     // Disable SNI, because the JDK refuses a server name with an underscore. A member has only one
     // certificate, so it does not need the name to choose one.

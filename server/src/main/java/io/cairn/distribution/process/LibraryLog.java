@@ -13,12 +13,13 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /**
- * Passes the messages of libraries through {@code java.util.logging}, mainly gRPC and Netty, to the
- * member's own log, so that the process prints only that log's lines.
+ * Redirects {@code java.util.logging} to the member's own log, so that the process prints a single
+ * log. The messages come from libraries, mainly gRPC and Netty.
  *
- * <p>Libraries log every broken connection at length; only their warnings are written, unless the
- * log level is debug. Errors of clients in HTTP/2, such as disconnecting before a response, are
- * logged only at debug level even if gRPC warns of them, because operators cannot act on them.
+ * <p>Libraries log every broken connection at length. This handler therefore writes only their
+ * warnings, unless the
+ * log level is debug. Operators cannot act on a client's HTTP/2 errors, such as disconnecting
+ * before a response. These errors are logged at debug level even if gRPC reports them as warnings.
  * <b>Threads.</b> Any.
  */
 public final class LibraryLog extends Handler {

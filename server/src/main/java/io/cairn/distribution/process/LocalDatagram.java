@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends datagrams to Unix domain sockets, as systemd requires. It uses Netty, because the JDK does
- * not support them.
+ * Sends datagrams to Unix domain sockets, as systemd requires. This class uses Netty, because the
+ * JDK does not support Unix domain datagram sockets.
  */
 final class LocalDatagram {
   /** The maximum number of attempts, which take two seconds in total. */

@@ -5,15 +5,17 @@ import io.cairn.environment.SystemMemory;
 import io.cairn.kernel.options.KernelOptions;
 
 /**
- * Divides the memory budget. Half of the budget is heap: the launcher sets that size, and in a JVM
- * with a larger heap only that much is used. This class divides the heap, and gives the storage
+ * Divides the memory budget. Half of the budget is heap, and the launcher sizes the heap
+ * accordingly. If the JVM has a larger heap, the excess is not used. This class divides the heap,
+ * and gives the storage
  * engine a quarter of the budget outside the heap.
  *
- * @param kernel the shares on the heap
+ * @param kernel the kernel's shares of the heap
  * @param unflushedBytes how much published state may wait for the engine
  * @param engineBytes the engine's caches and buffers
- * @param waitingBytes the bytes of proposals that may wait for the log or for applying; beyond that
- *     proposals are refused. Each proposal takes twice its size, because its request also stays in
+ * @param waitingBytes the limit on the total size of proposals that are waiting to be logged or
+ * applied. Further proposals are refused. Each proposal takes twice its size, because its request
+ * also stays in
  *     memory. Large requests wait before they are proposed, and take at most the same amount
  * @param waitingProposals the limit on the number of waiting proposals, which matters for small
  *     proposals: each client call takes {@link #CALL_BYTES}
@@ -53,8 +55,8 @@ public record MemoryPlan(
   private static final long ENGINE_BYTES_MIN = 16L << 20;
 
   /**
-   * Whether the heap is clearly smaller than half of the budget. The JVM may report a few percent
-   * less than it was given.
+   * Whether the heap is clearly smaller than half of the budget. The check has a tolerance, because
+   * the JVM may report a few percent less heap than was configured.
    */
   public static boolean isHeapSmallFor(long heapBytes, long budgetBytes) {
     return heapBytes < budgetBytes / 2 - budgetBytes / 16;
@@ -83,9 +85,10 @@ public record MemoryPlan(
   }
 
   /**
-   * The plan for a storage engine that keeps its data on the heap. Caches and clients get less.
+   * The plan for a storage engine that keeps its data on the heap. Caches and clients get less
+   * memory.
    * Writes are refused once the data fills a third of the heap, because a full heap terminates the
-   * process, and a value just over 1 MiB occupies a whole 2 MiB heap region.
+   * process. The margin is wide because a value just over 1 MiB occupies a whole 2 MiB heap region.
    */
   public static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);
@@ -100,9 +103,10 @@ public record MemoryPlan(
   }
 
   /**
-   * The memory that a member without a configured budget may borrow for its secondary cache, {@code
-   * borrowedBytes} included. It is a quarter of the system's memory, provided that another quarter
-   * stays available to other processes and to the rest of this one.
+   * Returns how much memory a member without a configured budget may borrow for its secondary
+   * cache, including {@code borrowedBytes}. The limit is a quarter of the system's memory. It is
+   * lowered as needed to keep another quarter available to other processes and to the rest of this
+   * process.
    */
   public static long spareBytes(SystemMemory system, long borrowedBytes) {
     long quarter = system.totalBytes() / 4;

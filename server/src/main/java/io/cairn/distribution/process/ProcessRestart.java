@@ -16,9 +16,9 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Replaces this process by a new run of its command line, with execv(3). For the data directory
- * that is a crash followed by a start. A supervisor sees nothing, because the process id does not
- * change.
+ * Restarts this process with the same command line, using execv(3). The effect on the data
+ * directory is that of a crash followed by a start. A supervisor does not notice the restart,
+ * because the process ID does not change.
  */
 public final class ProcessRestart {
   private static final Path SELF = Path.of("/proc/self");
@@ -61,7 +61,7 @@ public final class ProcessRestart {
     throw new IOException("cannot execute '" + program + "'");
   }
 
-  /** Converts strings that each end with a zero byte to a null-terminated array of pointers. */
+  /** Converts a sequence of zero-terminated strings to a null-terminated array of pointers. */
   private static MemorySegment arguments(byte[] commandLine, Arena arena) {
     MemorySegment text = arena.allocateFrom(JAVA_BYTE, commandLine);
     MemorySegment pointers = arena.allocate(ADDRESS, commandLine.length + 1L);

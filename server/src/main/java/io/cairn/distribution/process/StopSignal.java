@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Catches the signals that stop a server, and raises them again at the end, so that the parent
- * process sees the same exit status as with etcd.
+ * Catches the signals that stop a server, and raises them again after shutdown. The parent process
+ * therefore sees the same exit status as with etcd.
  *
  * <p>The JDK offers signals only through {@code sun.misc.Signal}, which causes a compiler warning
  * wherever it is named. This class therefore uses reflection.
@@ -25,8 +25,8 @@ public final class StopSignal {
   private static final int SIGTERM = 15;
 
   /**
-   * Signals that would terminate the process by default. etcd ignores them, and log rotation tools
-   * send USR1.
+   * The signals to ignore, as etcd does. By default they would terminate the process, and log
+   * rotation tools send USR1.
    */
   private static final List<String> IGNORED =
       List.of("USR1", "ALRM", "VTALRM", "PROF", "IO", "PWR");

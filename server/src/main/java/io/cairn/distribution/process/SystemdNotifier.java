@@ -9,12 +9,13 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells systemd when the server is ready, so that units of {@code Type=notify}, as etcd's packages
- * install them, can start this server too. It sends one datagram to the socket named in the
+ * Tells systemd when the server is ready. The {@code Type=notify} units in etcd's packages need
+ * this notification to start the server. This class sends one datagram to the socket named in the
  * environment, as in sd_notify(3).
  */
 public final class SystemdNotifier {
-  /** The environment variable that names the socket; absent if no service manager waits. */
+  /** The environment variable that names the socket. It is set only if a service manager is
+   * waiting. */
   public static final String VARIABLE = "NOTIFY_SOCKET";
 
   private static final byte[] READY = "READY=1".getBytes(UTF_8);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The process and its JVM: signals, systemd, the logs of libraries, and the division of memory.
- * This package knows nothing of a member's start. Start reading at {@link
+ * This package does not depend on how a member starts. Start reading at {@link
  * io.cairn.distribution.process.MemoryPlan}.
  */
 @NullMarked

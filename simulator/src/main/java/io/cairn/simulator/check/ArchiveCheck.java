@@ -44,8 +44,9 @@ public final class ArchiveCheck {
   private ArchiveCheck() {}
 
   /**
-   * Checks that each of {@code revisions} is restored to a state that the store had at that
-   * revision. Leases, users and the compact revision can change while the revision does not.
+   * Checks that restoring each of {@code revisions} yields a state that the store had at that
+   * revision. There may be several such states, because leases, users and the compact revision can
+   * change without a new revision.
    */
   public static List<Violation> run(
       long clusterId, List<LogEntry> log, ArchiveReader archive, NavigableSet<Long> revisions) {

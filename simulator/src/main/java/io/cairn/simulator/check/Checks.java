@@ -26,7 +26,7 @@ public final class Checks {
   /**
    * Checks a history with all checkers.
    *
-   * @param searchSteps the limit of the search per component; 0 for no search
+   * @param searchSteps the maximum number of search steps per component; 0 for no search
    */
   public static Found run(long clusterId, History history, long searchSteps) {
     List<Violation> violations = new ArrayList<>();

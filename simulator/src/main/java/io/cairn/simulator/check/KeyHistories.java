@@ -19,10 +19,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All versions of every key, and the result of a read from them. */
+/** Keeps all versions of every key, and computes the results of reads from these versions. */
 @OnLane("owner")
 final class KeyHistories {
-  /** The state of a key from a revision on; no value if it was deleted there. */
+  /** The state of a key, starting at a revision. The value is null if that revision deleted the
+   * key. */
   private record Version(long revision, @Nullable KeyValue value) {}
 
   private final NavigableMap<Bytes, List<Version>> byKey = new TreeMap<>();

@@ -14,10 +14,11 @@ import java.util.TreeMap;
  * Checks that leases last as long as promised, and not much longer.
  *
  * <p>An acknowledged grant or keep-alive promises the TTL from the time of the request, because no
- * member can have begun to count earlier. A leader expires a lease only because time has passed. An
+ * member can have begun to count earlier. A leader expires a lease only after the TTL has elapsed.
+ * An
  * expiry in the log must therefore not precede the end of the last promise. An expiry is recognized
- * by the term in which it was decided. Times are true times, with a tolerance for the rate of
- * clocks.
+ * by the term in which it was decided. The check uses true time rather than members' clocks, and
+ * allows for clock drift.
  */
 @OnLane("owner")
 public final class LeaseCheck {
@@ -68,7 +69,7 @@ public final class LeaseCheck {
       double clockRateMax,
       List<Violation> violations) {
     for (LeasePromise promise : promises) {
-      // An earlier lease may have had the same ID; only later requests concern this one.
+      // An earlier lease may have had the same ID. Only later requests concern the current lease.
       boolean about =
           promise.grant()
               ? promise.returnedNanos() >= grantedNanos
@@ -76,8 +77,8 @@ public final class LeaseCheck {
       if (!about) {
         continue;
       }
-      // Ignore a response that arrived after the lease had expired: it was sent earlier, but no
-      // client can have relied on it.
+      // Ignore a response that arrived after the lease had expired. The response was sent before
+      // the expiry, but no client can have relied on it.
       long until =
           promise.calledNanos() + (long) (promise.ttlSeconds() * NANOS_PER_SECOND / clockRateMax);
       if (promise.returnedNanos() < expiry.appliedNanos() && expiry.appliedNanos() < until) {

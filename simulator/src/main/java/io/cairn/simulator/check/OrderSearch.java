@@ -15,7 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for an order of operations that explains all responses and respects time: the algorithm
+ * Searches for an order of operations that explains all responses and respects real-time order.
+ * This is the algorithm
  * of Wing and Gong with Lowe's memoization, which stores hashes of states.
  *
  * <p>An operation with an unknown outcome may take effect at any time after its call, or never.
@@ -110,12 +111,13 @@ final class OrderSearch {
   }
 
   /**
-   * Returns the operations that may take effect next, which are those called before the first
-   * return of a pending operation.
+   * Returns the operations that may take effect next. An operation qualifies only if it was called
+   * before any pending operation returned.
    *
    * <p>Revisions in responses never decrease. Among the operations that certainly took effect, only
    * those with the lowest revision qualify, and writes come first. Operations with an unknown
-   * outcome are tried last, latest call first, and only if they affect a later operation and an
+   * outcome are tried last, latest call first. They are tried only if they affect a later operation
+   * and an
    * unused revision is available.
    */
   private Candidates candidates() {
@@ -188,8 +190,8 @@ final class OrderSearch {
   }
 
   /**
-   * Sorts the operations with an unknown outcome. An operation comes first if a completed operation
-   * depends on it.
+   * Sorts the operations with an unknown outcome. Those that allow a completed operation to take
+   * effect next come first.
    */
   private void orderUnknownByUse(Frame frame) {
     List<Node> certain = frame.candidates.subList(0, frame.certain);
@@ -322,7 +324,7 @@ final class OrderSearch {
    * @param nodes the operations, beginning with those that certainly took effect
    * @param certain how many of them certainly took effect
    * @param lowest the revision of the operations that certainly took effect. No operation with an
-   *     unknown outcome may exceed it
+   *     unknown outcome may have a higher revision
    */
   private record Candidates(List<Node> nodes, int certain, long lowest) {}
 

@@ -38,8 +38,10 @@ import org.jspecify.annotations.Nullable;
  * the model for the same reason. A write with an unknown outcome is in the log at most once.
  *
  * <p>Real-time order is checked next. If one operation returns before another is called, the second
- * has a later entry and no lower revision. The revision of a linearizable read is at least the
- * highest revision that any client had seen when the read was called. It is at most the highest
+ * has a later entry and an equal or higher revision. The revision of a linearizable read is at
+ * least the
+ * highest revision that any client had seen when the read was called. The read's revision is at
+ * most the highest
  * revision that existed when the read returned.
  */
 @OnLane("owner")
@@ -126,8 +128,8 @@ public final class OrderedCheck {
       if (model.revision() > before + 1) {
         violated("I8", "entry " + entry.index() + " raised the revision by more than one");
       }
-      // Members apply entries in order, but the first member's apply time may be recorded slightly
-      // late.
+      // Keep the times monotonic. Members apply entries in order, but the time at which an entry
+      // was first applied may be recorded slightly late.
       latest = Math.max(latest, entry.appliedNanos());
       revisions.set(latest, model.revision());
       floors.set(latest, model.compactRevision());

@@ -83,10 +83,10 @@ public final class RaftDecisions {
   private final Map<Campaign, Position> candidates = new HashMap<>();
   private final Map<Campaign, Set<Long>> voters = new HashMap<>();
 
-  /** By member and term: the last step in which the member sent a message in that term. */
+  /** For each member and term, the last step in which the member sent a message in that term. */
   private final Map<Long, NavigableMap<Long, Long>> sent = new TreeMap<>();
 
-  /** For each configuration, the last step in which a leader used it. */
+  /** For each configuration, the last step in which a leader used that configuration. */
   private final Map<Configuration, Long> ledWith = new LinkedHashMap<>();
 
   private long steps;
@@ -218,7 +218,7 @@ public final class RaftDecisions {
 
   /**
    * Checks the read index that a member returns. The index is safe only if a quorum was still in
-   * this member's term after the read started, and only a message can prove that.
+   * this member's term after the read started. Only a message can prove this condition.
    */
   public void readAnswered(long member, ReadStart start, long index) {
     CoreProcess process = processes.get(member);

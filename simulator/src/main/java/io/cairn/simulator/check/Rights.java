@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The permissions of users on keys, as an immutable model that shares no code with the product.
- * Checker A compares the two.
+ * An immutable model of users' permissions on keys. It shares no code with the product. Checker A
+ * compares the model's decisions with the product's.
  */
 public final class Rights {
   /** The state of a new cluster. */
@@ -74,7 +74,8 @@ public final class Rights {
     return new Rights(nextEnabled, nextAssignments, nextGrants);
   }
 
-  /** Whether a user may execute an operation; both branches of a transaction count. */
+  /** Whether a user may execute an operation. A transaction requires permission for both branches.
+   */
   boolean permits(String user, Operation operation) {
     return switch (operation) {
       case RangeRequest range -> mayRead(user, range.range());

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Checks a history by searching for any order of its operations that explains all responses ({@link
- * OrderSearch}). It uses nothing but the history, so that it can also find errors of {@link
+ * OrderSearch}). This check uses only the history, so it can also find bugs in {@link
  * OrderedCheck}.
  *
  * <p>Keys that an operation uses together form a component, and each component is searched
@@ -52,7 +52,8 @@ public final class SearchCheck {
   /**
    * Checks every component of a history.
    *
-   * @param stepsMax the number of steps after which a component is undecided
+   * @param stepsMax the number of steps after which the search gives up and reports a component as
+   * undecided
    */
   public static List<Component> run(List<Operation> history, long stepsMax) {
     List<Judged> judged =

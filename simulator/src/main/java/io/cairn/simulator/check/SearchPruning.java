@@ -28,12 +28,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Facts about operations that follow from the responses in a history. The search uses them to
- * discard early the orders that a later response would rule out:
+ * Facts about operations that follow from the responses in a history. The search uses them to prune
+ * orders that a later response would rule out:
  *
  * <ul>
- *   <li>no other change has the revision of an acknowledged change;
- *   <li>a value that is written only once shows when an unacknowledged put of it took effect;
+ *   <li>the revision of an acknowledged change belongs to that change alone;
+ *   <li>if an unacknowledged put wrote a unique value, a read of that value shows when the put took
+ * effect;
  *   <li>if a key-value was read at a revision, it was not overwritten or deleted before that
  *       revision. Its version is then known, and its key has existed since its create revision.
  * </ul>
@@ -134,12 +135,13 @@ final class SearchPruning {
     }
   }
 
-  /** The lowest revision above {@code revision} that an operation without a response may have. */
+  /** Returns the lowest free revision above {@code revision}. A revision is free if it may belong
+   * to an operation without a response. */
   long nextFree(long revision) {
     return revision + 1 < Integer.MAX_VALUE ? taken.nextClearBit((int) revision + 1) : revision + 1;
   }
 
-  /** The number of revisions up to {@code revision} that operations without a response may have. */
+  /** Returns the number of free revisions up to {@code revision}; see {@link #nextFree}. */
   long countFree(long revision) {
     return revision < Integer.MAX_VALUE
         ? revision - taken.get(0, (int) revision + 1).cardinality()
@@ -186,7 +188,8 @@ final class SearchPruning {
   }
 
   /**
-   * The last revision at which a value certainly existed, if the revision of its write is unknown.
+   * The last revision at which a value certainly existed. This overload is for a value that was
+   * written at an unknown revision.
    */
   long lastSeen(Bytes key, Bytes value, long version) {
     return putAgain.contains(new Valued(key, value))

@@ -51,11 +51,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A minimal model of the store that keeps every version of every key. It applies the commands of
  * the log, and computes their responses and the result of a read at any revision. It assumes that
- * requests have passed the checks that do not depend on the state.
+ * requests have passed stateless validation.
  *
  * <p>Some rules are easy to overlook. Comparisons, including those of nested transactions, see the
- * state before the outer transaction. Reads inside a transaction see its earlier writes. Comparing
- * the value of an absent key is false. A deletion that matches nothing does not raise the revision.
+ * state before the outer transaction. Reads inside a transaction see its earlier writes. A
+ * comparison on the value of an absent key evaluates to false. A deletion that matches nothing does
+ * not raise the revision.
  * An empty store is at revision 1.
  */
 @OnLane("owner")
@@ -72,7 +73,8 @@ public final class StoreModel {
 
   /**
    * The production implementation of access control. Each member's access control state must match
-   * this instance, even after recovery or a snapshot. {@link OrderedCheck} compares its decisions
+   * this instance, even after recovery or a snapshot. {@link OrderedCheck} compares this instance's
+   * decisions
    * with those of {@link #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
@@ -90,7 +92,7 @@ public final class StoreModel {
   private long revision = 1;
   private long compactRevision = -1;
 
-  // The events of the entry being applied, which belong to the next revision.
+  // The events of the entry that is being applied. They belong to the next revision.
   private List<Watching.Event> changes = new ArrayList<>();
 
   /** An empty store of a cluster. */
@@ -192,7 +194,7 @@ public final class StoreModel {
     return refusal != null ? refusal : rejectionToAttach(operation, identity);
   }
 
-  /** A put that attaches a key to a lease needs the right to write all other keys of the lease. */
+  /** A put that attaches a key to a lease needs permission to write all other keys of the lease. */
   private @Nullable Reason rejectionToAttach(Operation operation, Identity identity) {
     return switch (operation) {
       case PutRequest put ->

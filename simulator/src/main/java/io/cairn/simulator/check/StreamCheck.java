@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the order of messages on a watch stream. No message may come between the fragments of a
  * revision, because clients join fragments without checking the watcher. The revision of a progress
- * notification must not be below a revision that was already sent. A watcher may have messages only
+ * notification must be at least the highest revision already sent. A watcher may have messages only
  * between its creation and its cancellation. {@link WatchCheck} checks the events.
  */
 @OnLane("owner")

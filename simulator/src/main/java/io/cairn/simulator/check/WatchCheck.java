@@ -16,8 +16,8 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a watcher received all events of its range from its start on, in order, once, whole
- * revisions at a time, and nothing else.
+ * Checks that a watcher received exactly the events of its range, from its start revision on. The
+ * events must arrive in order, once each, and in whole revisions.
  */
 @OnLane("owner")
 public final class WatchCheck {
@@ -51,7 +51,7 @@ public final class WatchCheck {
     return new WatchCheck(model, watching).check();
   }
 
-  /** Whether there is an event for a watcher of a range between two revisions. */
+  /** Whether a watcher of the range would receive any event between two revisions. */
   public static boolean anyEvent(
       StoreModel model, KeyRange range, Watching.Flags flags, long from, long to) {
     return model.eventsNear(range).subMap(from, true, Math.max(from, to), true).values().stream()
@@ -209,8 +209,8 @@ public final class WatchCheck {
   }
 
   /**
-   * Describes a difference, including its offset, because a large value is abbreviated when
-   * printed.
+   * Describes a difference. The description includes the offset, because a large value is
+   * abbreviated when printed.
    */
   private static String difference(String part, Bytes expected, Bytes received) {
     return "the %s differs at byte %d: expected %s, received %s"

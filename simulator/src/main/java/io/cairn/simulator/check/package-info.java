@@ -6,7 +6,7 @@
  * io.cairn.simulator.check.StoreModel} and requires exactly equal responses; start reading there.
  * {@link io.cairn.simulator.check.SearchCheck} does not use the log and searches for any order that
  * explains the responses. {@link io.cairn.simulator.check.WatchCheck} and {@link
- * io.cairn.simulator.check.LeaseCheck} check watches and leases. All of them are pure functions of
+ * io.cairn.simulator.check.LeaseCheck} check watches and leases. All checkers are pure functions of
  * histories, and do not know how histories are made.
  */
 @NullMarked

@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the invariants that must hold at every moment, by observing the entries that each member
- * applies, the leader that it reports and the state that it publishes. docs/simulator.md defines
- * the names of the invariants.
+ * Checks the invariants that must hold at every moment. This class observes each member's applied
+ * entries, reported leader and published state. docs/simulator.md defines the names of the
+ * invariants.
  */
 @OnLane("simulation")
 public final class ClusterInvariants {
@@ -126,7 +126,7 @@ public final class ClusterInvariants {
   }
 
   /**
-   * Checks that the state which a member publishes depends only on the entries that it has applied.
+   * Checks that a member's published state depends only on the entries that the member has applied.
    */
   void shows(SimulatedMember member, State state) {
     Shown now = new Shown(state.revision(), state.compactRevision(), member.id());
@@ -292,7 +292,8 @@ public final class ClusterInvariants {
   }
 
   private void decode() {
-    // An entry never changes, and its proposer is known before any member applies it.
+    // Decoded entries can be cached: an entry never changes, and its proposer is known before any
+    // member applies the entry.
     while (decoded.size() < log.size()) {
       Applied applied = log.get(decoded.size());
       Identity identity = Identity.ANONYMOUS;

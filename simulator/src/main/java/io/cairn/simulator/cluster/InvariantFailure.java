@@ -13,7 +13,7 @@ public final class InvariantFailure extends Error {
     this.invariant = invariant;
   }
 
-  /** Names the invariant, what was seen, and the exception that caused it. */
+  /** Creates a failure from the invariant's name, the observation, and the underlying exception. */
   public InvariantFailure(String invariant, String what, Throwable cause) {
     super(invariant + ": " + what + ": " + cause, cause);
     this.invariant = invariant;

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 public final class KernelDecisions {
   private final SimulatedCluster cluster;
 
-  /** For each member, the time at which it requested the newest read index that it has received. */
+  /** For each member, the request time of the newest read index that the member has received. */
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
   /**
-   * The request time of the newest read index received by a member that was entitled to renew
-   * leases.
+   * The request time of the newest read index that a lessor has received. A lessor is a member that
+   * is entitled to renew leases.
    */
   private long lessorConfirmed;
 
@@ -33,7 +33,8 @@ public final class KernelDecisions {
     this.cluster = cluster;
   }
 
-  /** A counter that increases with each call, so that it also orders moments within one event. */
+  /** Returns the logical time. The value increases with each call, so it also orders moments within
+   * one event. */
   public long now() {
     return ++moments;
   }

@@ -26,14 +26,15 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Checks the effects of all cores, what becomes durable, and the messages that are sent: I2, I3, I6
- * and the obligations O1 to O3 of the shell. docs/simulator.md defines these names.
+ * Checks the invariants I2, I3 and I6, and the shell's obligations O1 to O3. This class observes
+ * the effects of all Raft cores, the data that becomes durable, and the messages that are sent.
+ * docs/simulator.md defines the names.
  */
 @OnLane("simulation")
 public final class LogInvariants {
   private record Place(long index, long term) {}
 
-  /** An entry, and the term of the one before it. */
+  /** An entry, and the term of the preceding entry. */
   private record Known(Entry entry, long previousTerm) {}
 
   private final EventQueue queue;
@@ -194,7 +195,8 @@ public final class LogInvariants {
               || found.vote() == durableState.vote(),
           "I14",
           () -> member + " has forgotten its vote in " + durableState + ", it found " + found);
-      // If an entry conflicts with a committed entry, the entries after it can never be committed.
+      // If a log entry conflicts with a committed entry, the rest of this log can never be
+      // committed.
       long upTo = conflictsWith(recovered) ? recovered.applied() : durable.last();
       for (Persist persist : pending) {
         if (persist.snapshot() != null) {
@@ -264,7 +266,7 @@ public final class LogInvariants {
 
     /**
      * I3: a leader has every entry committed in earlier terms. A member that was suspended may
-     * learn of its election late, when others have committed more under a later leader.
+     * learn of its election late, after a later leader has committed more entries.
      */
     private void elected() {
       for (long index = appended.base() + 1; index < committedTerms.size(); index++) {
@@ -382,7 +384,8 @@ public final class LogInvariants {
           () -> member + " sends a message that its durable state does not support: " + message);
     }
 
-    /** Whether the entry survives a crash, as far as the consensus engine reveals its log. */
+    /** Whether the entry would survive a crash. The result is always true if the consensus engine
+     * does not support observers. */
     boolean keeps(long index, long term) {
       settle();
       return !seen || durable.holds(index, term);

@@ -188,7 +188,7 @@ final class ObservedConsensus implements Consensus {
       boolean accepted = machine.applyChange(entry, change);
       coverageCounters.count(accepted ? "changes applied" : "changes refused at apply");
       if (accepted) {
-        // Tracks the applied membership, from which the next process starts.
+        // Track the applied membership, because the member's next process starts from it.
         configuration = after(configuration, change);
         invariants.changed(entry.index(), configuration);
       }

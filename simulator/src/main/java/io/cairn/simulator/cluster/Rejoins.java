@@ -86,8 +86,8 @@ public final class Rejoins {
         && member.rejoin().hasPublished()
         && (voters.contains(member.id()) || isDrawn(member.id()))
         && 2 * (damaged.size() + 1) < voters.size()
-        // A member that joins later could not detect that a directory was replaced by an older
-        // copy.
+        // Require that no directory is rolled back, because a member that joins later could not
+        // detect the rollback.
         && damaged.stream().noneMatch(SimulatedMember::isRolledBack);
   }
 
@@ -124,7 +124,8 @@ public final class Rejoins {
     }
   }
 
-  /** Whether every member that has lost its log is a voter again. Starts those that are down. */
+  /** Whether every member that has lost its log is a voter again. This method also starts any such
+   * member that is down. */
   public boolean haveAllReturned() {
     boolean all = cluster.invariants().configuration().learners().isEmpty();
     for (SimulatedMember member : List.copyOf(cluster.members().values())) {

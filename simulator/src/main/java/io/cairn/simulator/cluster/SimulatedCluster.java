@@ -67,7 +67,8 @@ public final class SimulatedCluster {
     }
   }
 
-  /** Creates a member that the cluster does not know yet; it joins when it is added. */
+  /** Creates a member that the cluster does not know yet. The member joins once a membership change
+   * adds it. */
   public SimulatedMember add(long id) {
     return add(id, List.of());
   }
@@ -150,8 +151,9 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Whether all other members can identify this member's directory, and could therefore detect its
-   * loss. The result is false for a sole initial member, which would create a new cluster without
+   * Whether all other members can identify this member's directory, and could therefore detect the
+   * loss of that directory. The result is false for a sole initial member, because it would create
+   * a new cluster without
    * contacting any other member.
    */
   public boolean knowsDirectoryOf(SimulatedMember member) {

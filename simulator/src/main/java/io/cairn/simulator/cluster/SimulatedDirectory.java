@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's data directory, which outlives its processes. It holds files and engines, and injects
- * faults into them while no process runs.
+ * A member's data directory, which outlives the member's processes. This class holds the files and
+ * engines, and injects faults into them while no process runs.
  */
 @OnLane("simulation")
 final class SimulatedDirectory {
@@ -47,8 +47,8 @@ final class SimulatedDirectory {
   private boolean rolledBack;
 
   /**
-   * Whether the member has durably recorded that other members reject it. The flag refers to the
-   * time since its directory was replaced by an older copy.
+   * Whether the member has durably recorded that other members reject it. The flag is reset when
+   * the directory is replaced by an older copy.
    */
   private boolean remembersRefusal;
 
@@ -74,7 +74,7 @@ final class SimulatedDirectory {
   /**
    * Reads or creates the directory, as a server does when it starts.
    *
-   * @param incarnation for a new directory
+   * @param incarnation the incarnation to assign if the directory is new
    */
   MemberIdentity identify(long member, long incarnation) throws IOException {
     disk.createDirectories(MemberDirectory.MEMBER);
@@ -85,7 +85,8 @@ final class SimulatedDirectory {
         : directory.create(storage.name(), SimulatedCluster.CLUSTER_ID, member, incarnation);
   }
 
-  /** Opens the engine of a directory; a file represents its content on the simulated disk. */
+  /** Opens the engine of a directory. On the simulated disk, a placeholder file stands for the
+   * engine's content. */
   StorageEngine openEngine(String folder) {
     String file = folder + "/ENGINE";
     try {
@@ -129,7 +130,8 @@ final class SimulatedDirectory {
   }
 
   /**
-   * Flips a bit in a part of the log that is known to be durable because later records follow it.
+   * Flips a bit in a durable part of the log. A part is known to be durable if later records follow
+   * it.
    *
    * @param logDirectory the directory of the log
    * @return whether there was such a part

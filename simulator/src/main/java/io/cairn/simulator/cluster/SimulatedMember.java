@@ -19,17 +19,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member with its disk and engine, which outlive its processes. Between {@link #start} and {@link
- * #crash} it runs the production code.
+ * A simulated member. Its disk and engine outlive its processes. Between {@link #start} and {@link
+ * #crash}, the member runs the production code.
  */
 @OnLane("simulation")
 public final class SimulatedMember {
-  /** The longest time from the start of an incoming snapshot to the compaction that follows it. */
+  /** The maximum delay from the start of an incoming snapshot to the injected compaction. */
   private static final int COMPACTED_WITHIN_NANOS = 3_000_000;
 
   /**
-   * The maximum delay between the refusal of a member and the injected crash of the members that
-   * refused it.
+   * After a member is refused, the refusing members may be crashed. This is the maximum delay of
+   * that crash.
    */
   private static final int WITNESS_DIES_WITHIN_NANOS = 2_000_000;
 
@@ -166,8 +166,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Flips a bit in a part of the log that is known to be durable because later records follow it.
-   * No process may be running.
+   * Flips a bit in a durable part of the log. A part is known to be durable if later records follow
+   * it. The member must be down.
    *
    * @return whether there was such a part
    */
@@ -179,8 +179,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Empties the directory, so that the next process starts as a new member. No process may be
-   * running.
+   * Empties the directory, so that the next process starts as a new member. The member must be
+   * down.
    */
   public void wipe() {
     mayFail = true;
@@ -197,10 +197,10 @@ public final class SimulatedMember {
   }
 
   /**
-   * Replaces the directory with its copy while no process runs. This requires a witness, which is
-   * another member that has durably recorded a later start; otherwise no member could detect the
-   * older copy. Until the member has recorded that it is refused, it is started only when a witness
-   * is reachable.
+   * Replaces the directory with its earlier copy. The member must be down, and there must be a
+   * witness. A witness is another member that has durably recorded a later start, and can therefore
+   * detect the rollback. The member is then started only when a witness is reachable, until the
+   * member has recorded its own rejection.
    *
    * @return whether there is a witness
    */

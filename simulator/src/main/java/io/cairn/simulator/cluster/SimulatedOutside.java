@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The simulated environment of a shared log. Faults are injected into the log and the members in
- * the same phase.
+ * The simulated environment of a shared log. The log and the members share one fault phase.
  */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {
@@ -29,7 +28,7 @@ public final class SimulatedOutside implements SharedSurroundings {
     faults = allowed;
   }
 
-  /** Disconnects a member from the log, or connects it again. */
+  /** Disconnects a member from the log, or reconnects the member. */
   public void cutOff(long member, boolean isCut) {
     if (isCut) {
       cutOff.add(member);

@@ -111,12 +111,13 @@ final class SimulatedRebuild {
     return records;
   }
 
-  /** Whether the member may need a rebuild. Compaction may also have removed the damaged record. */
+  /** Whether the member may need a rebuild. The need is not certain, because compaction may have
+   * removed the damaged record. */
   boolean isSpoiled() {
     return isSpoiled;
   }
 
-  /** Whether the running member has found damage in its engine, or will still find it. */
+  /** Whether the running member has found damage in its engine, or will find damage later. */
   boolean isDue() {
     return hasFoundDamage
         || (isSpoiled
@@ -179,7 +180,8 @@ final class SimulatedRebuild {
 
   /** Called when consensus has accepted the state of the engine. */
   void started(Kernel kernel, CompletionStage<Void> announced) {
-    // A deleted engine has been refilled from the log, or a damaged engine has been replaced.
+    // Clear the flag if a deleted engine has been refilled from the log, or if a damaged engine has
+    // been replaced.
     isSpoiled &=
         damaged != null && Objects.requireNonNull(engines).current().equals(spoiledDirectory);
     EngineRebuild own = Objects.requireNonNull(rebuild);
@@ -200,7 +202,8 @@ final class SimulatedRebuild {
     }
   }
 
-  /** Restarts a process that has exited because of injected damage; false for any other exit. */
+  /** Restarts a process that has exited because of injected damage. Returns false for any other
+   * exit. */
   boolean handles(MemberLife life, Throwable cause) {
     Optional<StorageException.Damaged> damage =
         EngineRebuild.findDamage(cause).filter(_ -> isSpoiled);
@@ -231,7 +234,8 @@ final class SimulatedRebuild {
   }
 
   /**
-   * The engines used while a snapshot is fetched. The power often fails while the new engine is
+   * The engines used while a snapshot is fetched. This class often cuts the power while the new
+   * engine is
    * being activated.
    */
   @ThreadSafe // A simulation has only one thread.

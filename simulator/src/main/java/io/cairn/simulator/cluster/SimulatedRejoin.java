@@ -13,7 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Obtains a new id for one member whose log is lost, as a server does. It also crashes callers and
+ * Obtains a new id for one member whose log is lost, as a server does. This class also crashes
+ * callers and
  * leaders between the steps of a join.
  */
 @OnLane("simulation")

@@ -39,12 +39,13 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int WAITING_MAX = 1000;
   private static final int CACHE_BYTES = 1 << 20;
 
-  /** The minimum size of the value cache in bytes. It holds the cache's table and a few records. */
+  /** The minimum size of the value cache in bytes. This is enough for the cache's table and a few
+   * records. */
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /**
-   * The highest memory limit of the secondary cache. At a reduced scale, the limits up to this
-   * value allow anything from zero to many segments in each shard.
+   * The highest memory limit of the secondary cache. At a reduced scale, each shard then holds from
+   * zero to many segments, depending on the limit.
    */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 
@@ -56,11 +57,12 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   /**
    * The start of one run of a member.
    *
-   * @param identity the identity in its directory
-   * @param joined the member list that the operator supplied when it joined; empty for an initial
+   * @param identity the identity stored in the member's directory
+   * @param joined the member list that the operator supplied when the member joined; empty for an
+   * initial
    *     member
-   * @param dice the random numbers of the member
-   * @param number how often it has been started
+   * @param dice the member's random number generator
+   * @param number how many times the member has been started
    */
   record Start(MemberIdentity identity, List<Member> joined, Rng dice, long number) {}
 
@@ -121,7 +123,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     return new SimulatedServer(kernel, observed, log);
   }
 
-  /** Returns a limit for the secondary cache that changes each time the member reads it. */
+  /** Returns the memory limit of the secondary cache. The limit changes each time the member reads
+   * it. */
   private static SpareMemory spareMemory(SimulatedCluster cluster, Rng dice) {
     return borrowedBytes -> {
       long limit = dice.below(SPARE_BYTES_MAX);

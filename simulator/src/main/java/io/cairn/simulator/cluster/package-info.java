@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Whole members in one thread: the production kernel over a simulated environment, with the
- * consensus and the engines of {@code Parts}, and an observer of all members.
+ * Runs complete members on one thread. Each member is the production kernel in a simulated
+ * environment, with the consensus and storage engines from {@code Parts}. An observer checks all
+ * members.
  *
  * <p>Start reading at {@link io.cairn.simulator.cluster.SimulatedCluster}; {@code
  * ClusterInvariants} defines what must always hold. Clients and faults are not part of this

@@ -31,7 +31,7 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
   /**
    * Takes the options out of a command.
    *
-   * @throws IllegalArgumentException if they name a missing part
+   * @throws IllegalArgumentException if an option names a part that is not available
    */
   static ChosenParts parse(List<String> words) {
     List<String> left = new ArrayList<>();

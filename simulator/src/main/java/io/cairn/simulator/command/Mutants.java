@@ -21,9 +21,10 @@ import javax.tools.ToolProvider;
  * Plants bugs, one at a time, into copies of the sources, and checks whether the simulator finds
  * them. A bug that survives means that a check, a fault or a generator is missing.
  *
- * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines say within how many
- * seeds it must be found. A patch that does not apply any more is a failure, too. The copies are
- * compiled into a directory that precedes the class path of a separate process.
+ * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines give the number of
+ * seeds within which the simulator must find the bug. A patch that does not apply any more is a
+ * failure, too. The copies are
+ * compiled into a directory that comes first on the class path of a separate process.
  */
 final class Mutants {
   /** Bugs that need at most this many seeds are tried in normal runs. */
@@ -48,7 +49,8 @@ final class Mutants {
   /**
    * A planted bug.
    *
-   * @param foundIn the number of seeds after which it was found before; 0 if never
+   * @param foundIn the number of seeds that were needed to find the bug last time; 0 if it was
+   * never found
    */
   private record Mutant(String name, int seeds, int foundIn, List<String> patch) {
     boolean isQuick() {
@@ -109,7 +111,8 @@ final class Mutants {
         cheap.add(mutant);
       }
     }
-    // The choice of bugs depends on the commit, so it is the same for all runs of that commit.
+    // The choice of bugs is derived from the Git commit, so all runs of one commit try the same
+    // bugs.
     int first = Math.floorMod(commit().hashCode(), Math.max(1, cheap.size()));
     for (int i = 0; i < Math.min(2, cheap.size()); i++) {
       chosen.add(cheap.get((first + i) % cheap.size()));

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Members and the messages between them, which are delivered only on request. */
+/** A set of members and the messages between them. Messages are delivered only on request. */
 final class CoreCluster {
   final TreeMap<Long, CoreMember> members = new TreeMap<>();
 
@@ -77,8 +77,8 @@ final class CoreCluster {
   }
 
   /**
-   * Delivers the matching messages that are in flight now, in order, but not the messages that they
-   * cause.
+   * Delivers, in order, the matching messages that are now in flight. Any messages sent as a result
+   * stay in flight.
    */
   int deliver(Predicate<Message> which) {
     List<Message> now = new ArrayList<>();

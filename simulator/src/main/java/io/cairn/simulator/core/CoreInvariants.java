@@ -42,8 +42,8 @@ final class CoreInvariants {
   private long acknowledged;
 
   /**
-   * The checker of Raft decisions; null in a copy. Its checks depend on the order of earlier steps,
-   * which would keep the explorer from recognizing equal states.
+   * The checker of Raft decisions; null in a copy. The checker depends on the order of earlier
+   * steps, and would therefore keep the explorer from recognizing equal states.
    */
   private @Nullable RaftDecisions decisions;
 
@@ -184,7 +184,7 @@ final class CoreInvariants {
       }
     }
     if (role.kind() == RoleKind.LEADER && role.commit() > member.commit) {
-      // I6: entries of older terms are committed only by a later entry of the current one.
+      // I6: entries of older terms are committed only through a later entry of the current term.
       check(
           core.window().stream()
               .allMatch(entry -> entry.index() != role.commit() || entry.term() == role.term()),
@@ -261,7 +261,7 @@ final class CoreInvariants {
   }
 
   private void appended(Entry entry, RaftCore core) {
-    // I2: index and term determine the entry and all before it.
+    // I2: index and term determine the entry and all preceding entries.
     String key = entry.index() + ":" + entry.term();
     Entry known = entries.putIfAbsent(key, entry);
     check(known == null || known.equals(entry), () -> "I2 two entries at " + key);
@@ -273,7 +273,7 @@ final class CoreInvariants {
     }
   }
 
-  /** I5: a change is appended only when all earlier ones are applied. */
+  /** I5: a membership change is appended only after all earlier changes have been applied. */
   private static void changeAppended(String name, RaftCore core, long index) {
     for (Entry before : core.window()) {
       check(
@@ -285,8 +285,8 @@ final class CoreInvariants {
   }
 
   private void elected(CoreMember member) {
-    // I3: a leader has every entry committed in earlier terms. It may learn of its election after
-    // others have led.
+    // I3: a leader has every entry committed in earlier terms. A member may learn of its election
+    // late, after other members have led later terms.
     RaftCore core = member.core();
     long term = core.role().term();
     TreeMap<Long, Entry> window = new TreeMap<>();

@@ -153,8 +153,8 @@ final class CoreMember {
   }
 
   /**
-   * Returns the entries as the log returns them at startup: the content of later commands stays on
-   * disk.
+   * Returns the entries as the log loads them at startup. Once the backlog limit is exceeded, the
+   * content of further commands stays on disk.
    */
   private List<Entry> loaded(Collection<Entry> stored) {
     List<Entry> loaded = new ArrayList<>();
@@ -337,8 +337,8 @@ final class CoreMember {
   }
 
   /**
-   * Returns an entry as it would be read from disk, without its origin, which exists only in
-   * memory.
+   * Returns an entry as it would be read from disk. The entry's origin is omitted, because the
+   * origin exists only in memory.
    */
   private static Entry asStored(Entry entry) {
     return new Entry(

@@ -27,8 +27,8 @@ import java.util.TreeMap;
  * or never; disks sync late; members time out, crash, propose and read at any moment. Within the
  * bounds the search is exhaustive.
  *
- * <p>The search is depth-first. A state that was visited before, including the observations so far,
- * is not explored again.
+ * <p>The search is depth-first. Each state is explored only once. The observations made so far
+ * count as part of the state.
  */
 @OnLane("owner")
 public final class Explorer {
@@ -50,7 +50,7 @@ public final class Explorer {
    * @param voters the initial voters; membership changes remove the first or the last of them
    * @param learners the initial learners; membership changes promote the first of them
    * @param preVote whether members use pre-votes
-   * @param allowed the number of each kind of bounded event; 0 by default
+   * @param allowed how many times each kind of bounded event may occur; 0 by default
    */
   public record Bounds(int voters, int learners, boolean preVote, Map<Scarce, Integer> allowed) {
     /** Copies the map. */

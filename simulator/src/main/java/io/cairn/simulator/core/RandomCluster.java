@@ -78,7 +78,7 @@ public final class RandomCluster {
     return world.cluster.invariants().reached();
   }
 
-  /** Runs one cluster, and {@value #FURTHER} more whose seeds are derived from {@code seed}. */
+  /** Runs one cluster with {@code seed}, and {@value #FURTHER} more clusters with derived seeds. */
   public static Map<String, Integer> playSome(long seed) {
     Map<String, Integer> reached = new TreeMap<>(play(seed));
     SplitMixRng further = new SplitMixRng(seed);
@@ -266,10 +266,11 @@ public final class RandomCluster {
   }
 
   /**
-   * Whether the cluster is stuck waiting for the vote of a removed member. This happens if one of
-   * two voters was removed, and the other voter crashed and lost an acknowledged entry before it
-   * learned of the removal. This is a known limitation of membership changes that take effect when
-   * they are applied; etcd has it too. About one in 40,000 of these clusters reaches this state.
+   * Whether the cluster is stuck waiting for the vote of a removed member. This can happen after
+   * one of two voters is removed: before learning of the removal, the other voter crashes and loses
+   * an acknowledged entry. The cause is that membership changes take effect only when they are
+   * applied. etcd has the same known limitation. About one in 40,000 of these clusters reaches this
+   * state.
    */
   private boolean dependsOnARemovedMember() {
     for (CoreMember removed : cluster.members.values()) {

@@ -28,7 +28,7 @@ public final class Scenario {
   /**
    * Runs a scenario.
    *
-   * @return its lines, with the actual output in place of the expected one
+   * @return the scenario's lines, with the actual output in place of the expected output
    * @throws AssertionError if a line cannot be executed
    * @throws io.cairn.spi.environment.InvariantViolation if an invariant breaks
    */

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 
 /**
  * Carries out the commands of a scenario, one at a time. Time passes and messages arrive only on
- * command. Persists and applies complete at once unless held.
+ * command. Entries are persisted and applied at once, unless a command holds them back.
  *
  * <pre>
  * cluster voters=n1..n3 [learners=n4] [others=n5] [election=10] [prevote=off] [window=0] [uncommitted=100]
@@ -165,7 +165,8 @@ public final class ScenarioRunner {
       Message.Header self = new Message.Header(member.id, member.id, term, member.incarnation);
       member.step(new Input.Receive(new Message.TimeoutNow(self)));
       cluster.settle(votes);
-      // A member that has already voted in that term may vote in the next one.
+      // Campaign again if a voter has already voted for another member, because that voter may vote
+      // again in the next term.
     } while (member.core().role().kind() == Effects.RoleKind.CANDIDATE
         && voters.stream().anyMatch(id -> votedForOther(id, member)));
     cluster.network.removeIf(message ->

@@ -5,7 +5,7 @@
  * <p>A {@link io.cairn.simulator.core.ScenarioRunner} executes text files, one command at a time;
  * start reading there. {@code CoreMember} carries out effects on the simplest possible disk and
  * state machine, and {@code CoreInvariants} checks every step with access to all members and their
- * disks. Nothing here may know the shell, the write-ahead log or the kernel.
+ * disks. This package must not depend on the shell, the write-ahead log or the kernel.
  */
 @NullMarked
 package io.cairn.simulator.core;

@@ -33,7 +33,7 @@ final class AbandonableEngine implements ForwardingEngine {
   private final Set<View> views = new LinkedHashSet<>();
   private boolean closed;
 
-  /** The size since the last commit; null until it is requested. */
+  /** The cached size. Each commit resets it to null, and the next request recomputes it. */
   private @Nullable StorageSize size;
 
   AbandonableEngine(StorageEngine engine, List<Table> tables, EventQueue queue) {
@@ -67,8 +67,8 @@ final class AbandonableEngine implements ForwardingEngine {
   }
 
   /**
-   * Returns the size of the keys and values. The engine's own figure depends on the timing of its
-   * background threads, so a run that used it could not be repeated.
+   * Returns the size of the keys and values. The engine's own figure would make runs
+   * nondeterministic, because it depends on the timing of background threads.
    */
   @Override
   public StorageSize size() {

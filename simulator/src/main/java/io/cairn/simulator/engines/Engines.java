@@ -13,21 +13,22 @@ import io.cairn.spi.storage.StorageException;
 @OnLane("simulation")
 public interface Engines {
   /**
-   * Opens the engine of a directory for the running process; a new engine if the directory is
+   * Opens the engine of a directory for the running process. Creates a new engine if the directory
+   * is
    * empty.
    *
    * @return the engine, which the process may close, or leave to {@link #processDied}
-   * @throws StorageException as the engine's backend throws
+   * @throws StorageException if the engine's backend throws it
    */
   StorageEngine open(String folder);
 
-  /** Empties a directory, in which nothing is open. */
+  /** Empties a directory. Everything in the directory must be closed. */
   void clear(String folder);
 
   /**
    * Simulates a crash of the process: every directory keeps the content that a crash would leave.
-   * Open engines must not be used afterwards, except to close them. No resource other than memory
-   * is held afterwards.
+   * Open engines must not be used afterwards, except to close them. All resources except memory are
+   * released.
    *
    * @param rng chooses among the outcomes that a contract allows
    * @return how many engines are known to have lost commits

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The engines of a real backend. While a process runs, each directory of the simulated disk is a
- * real directory. Otherwise it is an immutable image in memory, which is free to copy.
+ * real directory. Between processes, each directory is an immutable image in memory, so copying it
+ * costs nothing.
  */
 @OnLane("simulation")
 final class RealStorage implements Storage {
@@ -128,7 +129,8 @@ final class RealStorage implements Storage {
       }
     }
 
-    /** The final content, taken before closing the engines, which might change it. */
+    /** Returns the directory's final content. The image is taken before the engines are closed,
+     * because closing might change the files. */
     DirectoryImage end() {
       DirectoryImage image = image();
       opened.forEach(AbandonableEngine::abandon);

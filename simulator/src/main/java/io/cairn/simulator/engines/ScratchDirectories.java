@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Temporary directories for engines, which are deleted no later than when the JVM exits. They are
- * on a memory file system if there is one with enough space, and otherwise below {@code
- * java.io.tmpdir}. Simulated power failures do not affect them, so a real disk would only cost
- * time.
+ * Temporary directories for engines. They are deleted at the latest when the JVM exits. They are
+ * created on a memory file system if one has enough space, and otherwise under {@code
+ * java.io.tmpdir}. Simulated power failures do not affect these directories, so a real disk would
+ * only cost time.
  */
 final class ScratchDirectories {
   private static final Path MEMORY = Path.of("/dev/shm");

@@ -15,9 +15,9 @@ public interface Storage {
   String name();
 
   /**
-   * Returns the engines of a new disk, which has none yet.
+   * Returns an empty set of engines for a new disk.
    *
-   * @param queue their clock
+   * @param queue the clock of the engines
    * @param tables every table that will be used
    */
   Engines onNewDisk(EventQueue queue, List<Table> tables);
@@ -38,8 +38,8 @@ public interface Storage {
    * lost, even if the simulated power fails. The power failures of {@code
    * io.cairn.conformancetests.powercut} test such losses.
    *
-   * <p>Runs are repeatable as long as an engine's results, and the content of its files when they
-   * are copied, depend only on its calls.
+   * <p>Runs are repeatable if the engine is deterministic. Both its results and the content of its
+   * copied files must depend only on the calls that the engine has received.
    *
    * @throws IllegalArgumentException if the backend does not keep data across a restart
    */

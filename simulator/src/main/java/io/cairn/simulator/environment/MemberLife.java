@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member's process, with its lanes, clock and log. Its pending tasks are dropped when
- * it exits.
+ * One run of a member's process, with its lanes, clock and log. Pending tasks are dropped when the
+ * process exits.
  */
 @OnLane("simulation")
 public final class MemberLife implements Scheduler, TimeSource, ProcessExit, EventLog {
@@ -111,7 +111,8 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   }
 
   /**
-   * Whether the effects of the running task are invisible until its duration is over. This is true
+   * Whether the effects of the running task are invisible until the task's simulated duration has
+   * elapsed. This is true
    * for the lanes that run overlapping syncs. It is also true for the log lane if the consensus
    * lane waits for the log lane in this run. On any other lane, the result may be visible at once,
    * as if the task had taken no time.

@@ -66,8 +66,8 @@ public final class ModelEngine implements ForwardingEngine {
   }
 
   /**
-   * The engine after a crash that loses all but the first {@code kept} commits since the last
-   * barrier.
+   * Returns the engine as it is after a crash. Of the commits since the last barrier, only the
+   * first {@code kept} survive.
    */
   public ModelEngine crash(int kept) {
     return new ModelEngine(this, kept == 0 ? durable : sinceBarrier.get(kept - 1));

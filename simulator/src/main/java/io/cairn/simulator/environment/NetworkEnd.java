@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoint of one run of a member on a {@link SimulatedNetwork}: its connections, its knowledge
- * of other members, and its receivers. The endpoint reconnects as long as the process runs; the
+ * The endpoint of one process on a {@link SimulatedNetwork}. It holds the connections, the known
+ * peers and the receivers. The endpoint reconnects as long as the process runs; the
  * network decides which messages arrive.
  */
 @OnLane("simulation")
@@ -29,7 +29,7 @@ final class NetworkEnd implements PeerNetwork {
   /** The interval between connection attempts. */
   private static final long REDIAL_NANOS = 60_000_000;
 
-  /** One direction of a connection, between two runs. */
+  /** One direction of a connection between two processes. */
   private static final class Connection {
     final NetworkEnd to;
     final long sinceNanos;
@@ -79,7 +79,7 @@ final class NetworkEnd implements PeerNetwork {
 
   @Override
   public void reach(long other, List<String> urls) {
-    // The address of an added member whose machine has not been started yet.
+    // Register the address, because the machine of an added member may not have been started yet.
     urls.forEach(url -> network.listeners.putIfAbsent(url, other));
     if (other == member) {
       return;
@@ -213,7 +213,8 @@ final class NetworkEnd implements PeerNetwork {
     return peers.containsKey(other);
   }
 
-  /** Reports a broken connection to another member, or to one run of it. */
+  /** Reports a broken connection to another member. If {@code ofLife} is given, only a connection
+   * to that run of the member is affected. */
   void lose(long other, @Nullable NetworkEnd ofLife) {
     Peer peer = peers.get(other);
     if (peer == null || peer.connection == null) {

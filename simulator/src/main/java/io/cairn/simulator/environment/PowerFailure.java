@@ -49,12 +49,13 @@ final class PowerFailure {
     return mode >= TORN ? torn(write, content) : write;
   }
 
-  /** The number of writes of which only some sectors survived. */
+  /** The number of torn writes, of which only some sectors survived. */
   long tornWrites() {
     return tornWrites;
   }
 
-  /** Returns the write with some of its sectors left unwritten: either random ones or a suffix. */
+  /** Returns a torn copy of the write. Either random sectors or the last sectors are left
+   * unwritten. */
   private FileContent.Write torn(FileContent.Write write, FileContent content) {
     byte[] bytes = write.bytes().toByteArray();
     long first = write.at() / SECTOR;

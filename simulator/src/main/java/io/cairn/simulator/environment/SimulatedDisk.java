@@ -35,7 +35,7 @@ public final class SimulatedDisk implements Disk {
    * The current properties of a disk.
    *
    * @param syncNanos the average duration of a sync
-   * @param slowSyncNanos the duration of a slow one
+   * @param slowSyncNanos the duration of a slow sync
    * @param slowSyncs how many of a thousand syncs are slow
    * @param syncErrors how many of ten thousand syncs fail
    * @param writeErrors how many of ten thousand writes fail
@@ -72,7 +72,8 @@ public final class SimulatedDisk implements Disk {
   private TreeMap<String, FileContent> durableNames = new TreeMap<>();
   private final List<NameChange> nameChanges = new ArrayList<>();
 
-  /** One disk in three is as slow as a cloud volume, on which the log overlaps its syncs. */
+  /** The slowdown factor. One disk in three is as slow as a cloud volume. On such a disk, the log
+   * overlaps its syncs. */
   private final int slowness;
 
   private Health health = Health.GOOD;
@@ -115,7 +116,7 @@ public final class SimulatedDisk implements Disk {
     return cutSyncs;
   }
 
-  /** The number of writes of which a power failure has left only some sectors. */
+  /** The number of writes that power failures have torn. */
   public long tornWrites() {
     return tornWrites;
   }
@@ -431,8 +432,8 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // This failure does not lose data that is still being written by a sync that a dead
-          // process started, because that data is no longer dirty.
+          // A sync that a dead process started may still be writing data. That data is no longer
+          // dirty, so this failure does not lose it.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

@@ -102,7 +102,7 @@ public final class SimulatedNetwork {
 
   /**
    * Returns the endpoint of a process that has no id yet. No other process can reach this endpoint.
-   * It uses the network links of {@code formerId}, and has a certificate for {@code url}.
+   * The endpoint uses the network links of {@code formerId}, and has a certificate for {@code url}.
    */
   public PeerNetwork callerOn(long formerId, String url, MemberLife life) {
     NetworkEnd end = new NetworkEnd(this, formerId, 0, 0, life);
@@ -115,7 +115,8 @@ public final class SimulatedNetwork {
     usual = wire;
   }
 
-  /** Sets the properties of one direction. A cut breaks its connections after a delay. */
+  /** Sets the properties of one direction. If the direction is cut, its connections break after a
+   * delay. */
   public void wire(long from, long to, Wire wire) {
     Wire before = wireOf(from, to);
     wires.computeIfAbsent(from, _ -> new TreeMap<>()).put(to, wire);
@@ -143,7 +144,8 @@ public final class SimulatedNetwork {
     breakNow(b, a);
   }
 
-  /** A member's endpoint, for one run of it. The endpoint of the former run is closed. */
+  /** Returns the endpoint for a new run of a member, and closes the endpoint of the previous run.
+   */
   public PeerNetwork attach(long member, long incarnation, long boot, MemberLife life) {
     NetworkEnd end = new NetworkEnd(this, member, incarnation, boot, life);
     ends.put(member, end);
@@ -151,7 +153,8 @@ public final class SimulatedNetwork {
     return end;
   }
 
-  /** Reports the exit of a process. Its peers notice it through a reset or a timeout. */
+  /** Reports the exit of a process. Its peers notice the exit through a connection reset or a
+   * timeout. */
   public void died(long member, boolean connectionsReset) {
     for (NetworkEnd other : ends.values()) {
       if (other.knows(member)) {

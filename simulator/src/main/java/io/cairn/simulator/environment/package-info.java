@@ -5,7 +5,8 @@
  *
  * <p>Start reading at {@link io.cairn.virtualtime.EventQueue}. Everything here implements {@code
  * io.cairn.spi.environment} or {@code io.cairn.spi.storage}, with only the guarantees that their
- * contracts require, and depends on neither Raft nor the store. Another consensus engine or another
+ * contracts require. This package depends on neither Raft nor the store. Another consensus engine
+ * or another
  * kernel can therefore run in this environment.
  */
 @NullMarked

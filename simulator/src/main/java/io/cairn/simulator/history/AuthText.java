@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /**
  * Changes of users and roles as lines that people can read and write. Passwords and tokens are left
- * out: nothing that is stored depends on them.
+ * out: they do not affect the stored state.
  *
  * <pre>
  * enable                   disable                   login USER

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Messages of a watcher are separated by {@code ;}, and the events of a message by {@code ,};
- * {@code @4} is the revision of its header, and {@code ...} says that its last revision continues
- * in the next message. A line {@code stream} says in which order the watchers of one stream got
- * their messages: the number of the watcher, the kind of the message and the last revision in it.
+ * {@code @4} is the revision in the message's header. {@code ...} means that the message's last
+ * revision continues
+ * in the next message. A {@code stream} line lists the messages of one stream in order. Each item
+ * gives the watcher's number, the kind of message and the message's last revision.
  */
 public final class HistoryText {
   private HistoryText() {}
@@ -185,7 +186,7 @@ public final class HistoryText {
     return new Identity(option.substring(0, at), Long.parseLong(option.substring(at + 1)));
   }
 
-  /** The command that a call becomes in the log; a lease needs its final id. */
+  /** Returns the log command for a call. A lease grant must already have its final lease ID. */
   public static Command<?> command(Call call) {
     return switch (call) {
       case Call.Put(var put) -> new Command.Put(put);

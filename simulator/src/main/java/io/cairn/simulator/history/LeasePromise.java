@@ -8,7 +8,7 @@ package io.cairn.simulator.history;
  * @param calledNanos the time of the grant or keep-alive request, in true time
  * @param returnedNanos the time of the response
  * @param ttlSeconds the promised duration
- * @param grant whether it was the grant, and not a keep-alive
+ * @param grant true for a grant, false for a keep-alive
  */
 public record LeasePromise(
     long lease, long calledNanos, long returnedNanos, long ttlSeconds, boolean grant) {}

@@ -9,7 +9,7 @@ package io.cairn.simulator.history;
  * @param member the called member
  * @param call the request
  * @param calledNanos the time of the call, in true time
- * @param returnedNanos the time of the outcome, {@link #NEVER} if it is unknown
+ * @param returnedNanos the time of the outcome; {@link #NEVER} if the outcome is unknown
  * @param outcome the outcome
  */
 public record Operation(

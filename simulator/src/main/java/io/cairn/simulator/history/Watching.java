@@ -13,7 +13,8 @@ import java.util.List;
  * @param range the keys
  * @param startRevision the first revision to send; 0 for the next one
  * @param flags further options
- * @param createdRevision the revision in the header of the message that confirmed it
+ * @param createdRevision the revision in the header of the message that confirmed the watcher's
+ * creation
  * @param messages its messages, in order
  */
 public record Watching(
@@ -50,7 +51,7 @@ public record Watching(
    * A change of a key.
    *
    * @param keyValue the encoded key-value
-   * @param previous the encoded previous one, empty for none
+   * @param previous the encoded previous key-value; empty if there is none
    */
   public record Event(boolean deletion, Bytes keyValue, Bytes previous) {}
 }

@@ -9,7 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The words of a line, read one by one, and the encoding of bytes as a word. */
+/** Reads the words of a line one by one. This class also encodes bytes as a word. */
 final class Words {
   private static final String PLAIN = "-_.:+";
 

@@ -16,12 +16,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials of a client. Half of the users have a certificate. The others log in for a token,
- * and use it at every member until a member refuses it.
+ * The credentials of a client. Half of the users have a certificate. The others log in to get a
+ * token, and send that token to every member until it is refused.
  */
 @OnLane("simulation")
 public final class Credentials {
-  /** Null for the process itself, which has all permissions. */
+  /** The user's name; null for the process itself, which has all permissions. */
   private final @Nullable String user;
 
   private final boolean hasCertificate;
@@ -67,7 +67,7 @@ public final class Credentials {
             new EndlessCall(executor, room));
   }
 
-  /** The user that a new caller would act as; empty if it is anonymous. */
+  /** The user that a new caller would act as; empty for an anonymous caller. */
   String user() {
     return lackToken() ? "" : Objects.requireNonNullElse(user, Users.ROOT);
   }

@@ -39,7 +39,8 @@ public final class LoadClient {
   private boolean stopped;
   private long pending;
 
-  // The timeout of the call. This timer and the next are cancelled when the call completes.
+  // The timeout of the call. This timer and the timer in the next field are cancelled when the call
+  // completes.
   private EventQueue.@Nullable Event patience;
   private EventQueue.@Nullable Event connection;
 

@@ -42,7 +42,7 @@ public record Mix(Set<Kind> kinds, int keys, int thinkMicros, int leaseSeconds) 
             kinds.isEmpty() ? EnumSet.noneOf(Kind.class) : EnumSet.copyOf(kinds));
   }
 
-  /** Draws a mix; puts and reads are always in it. */
+  /** Draws a random mix, which always includes puts and reads. */
   public static Mix draw(Rng rng) {
     EnumSet<Kind> kinds = EnumSet.of(Kind.PUT, Kind.RANGE);
     for (Kind kind : Kind.values()) {

@@ -71,7 +71,7 @@ public final class RandomCalls {
   /**
    * Creates the generator for one client.
    *
-   * @param longestValueBytes the length of a few of the values; 0 if all values are small
+   * @param longestValueBytes the length of the occasional large values; 0 if all values are small
    */
   public RandomCalls(Rng rng, Mix mix, int client, int longestValueBytes) {
     this.rng = rng;

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * One read of a range, in any of the forms that a transport can request. Parts are requested one at
- * a time, so that writes and compactions can happen in between, and are then joined into one
+ * a time, so that writes and compactions can happen in between. The parts are then joined into one
  * result.
  */
 @OnLane("simulation")

@@ -56,7 +56,7 @@ public final class Recorder {
     return number;
   }
 
-  /** Records the outcome of a call, which may be that it stays unknown. */
+  /** Records the outcome of a call. The outcome may be "unknown". */
   public void returned(long number, Outcome outcome, long nowNanos) {
     Operation called = operation(number);
     boolean known = !(outcome instanceof Outcome.Unknown);
@@ -104,7 +104,7 @@ public final class Recorder {
     return newestRevision;
   }
 
-  /** Returns a shared instance of an event, because many watchers receive the same one. */
+  /** Returns a deduplicated instance of an event, because many watchers receive the same event. */
   Watching.Event event(boolean deletion, Bytes keyValue, Bytes previous) {
     Watching.Event event = new Watching.Event(deletion, keyValue, previous);
     KeyValue kv = KeyValueFormat.decode(keyValue);
@@ -119,7 +119,8 @@ public final class Recorder {
   }
 
   /**
-   * Returns a shared instance of a message if another client has recently received an equal one.
+   * Deduplicates a message: returns the cached instance if another client has recently received an
+   * equal message.
    */
   Watching.Received.Events once(Watching.Received.Events message) {
     int place = placeOf(message.headerRevision() * 31 + message.events().size());

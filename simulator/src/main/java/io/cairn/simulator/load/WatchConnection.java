@@ -24,9 +24,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch call between a client and a member, served as by the gRPC transport. Messages are pulled
- * from the store while the client's backlog is below a limit, so a client that does not read stops
- * the stream. The next request is read only when the store has no more messages. Events that a slow
+ * A watch call between a client and a member, served in the same way as in the gRPC transport.
+ * Messages are pulled
+ * from the store while the client's backlog is below a limit. A client that stops reading therefore
+ * applies backpressure to the stream. The next request is read only when the store has no more
+ * messages. Events that a slow
  * client has not read may be dropped, and are then read from the store again.
  */
 @OnLane("simulation")
@@ -59,7 +61,7 @@ final class WatchConnection {
 
   /**
    * Whether the events of the last message have been dropped. No further message may be sent until
-   * they have been read again.
+   * these events have been read from the store again.
    */
   private boolean dropped;
 
@@ -237,7 +239,7 @@ final class WatchConnection {
   }
 
   /**
-   * Checks that the memory which the member holds for clients that do not read stays bounded,
+   * Checks that the member holds a bounded amount of memory for clients that do not read,
    * regardless of the number of such clients.
    */
   private void checkMemory() {

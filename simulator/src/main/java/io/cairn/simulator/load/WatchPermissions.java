@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 @OnLane("simulation")
 final class WatchPermissions {
-  /** A requested watcher, and the applied index of the member at the request. */
+  /** A requested watcher, and the member's applied index at the time of the request. */
   private record Watcher(KeyRange range, long sinceIndex) {}
 
   private final SimulatedCluster cluster;

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A range that a client watches over any number of streams, and the revision that the client has
- * reached.
+ * A range that a client watches, and the revision that the client has reached. The watch may span
+ * any number of streams.
  */
 @OnLane("simulation")
 final class WatchedRange {
@@ -25,7 +25,7 @@ final class WatchedRange {
   private final boolean progressNotify;
   private final boolean fragment;
 
-  /** The first revision that has not been received yet, 0 before anything is known. */
+  /** The first revision that has not been received yet; 0 while that revision is unknown. */
   private long next;
 
   // The start revision of the last request.

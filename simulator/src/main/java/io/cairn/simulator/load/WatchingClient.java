@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client with several watchers on one stream. It reads at its own {@link Pace}, creates and
- * cancels watchers at any moment, requests progress, and resumes each watcher, at any member, when
- * its stream ends.
+ * cancels watchers at any moment, and requests progress notifications. When the stream closes, the
+ * client resumes each watcher on an arbitrary member.
  */
 @OnLane("simulation")
 public final class WatchingClient {
@@ -88,16 +88,17 @@ public final class WatchingClient {
   private final Map<Long, WatchedRange> watchers = new TreeMap<>();
 
   /**
-   * IDs of watchers that compaction has cancelled. They stay in use until the client cancels them.
+   * The IDs of watchers that compaction has cancelled. Each ID stays in use until the client
+   * cancels the watcher too.
    */
   private final Set<Long> lapsed = new TreeSet<>();
 
   private List<Said> conversation = new ArrayList<>();
 
   /**
-   * For each watcher, the position of its last progress notification in the conversation, provided
-   * that only notifications have followed. To save memory, the next notification overwrites that
-   * position.
+   * For each watcher, the position of its last progress notification in the conversation. A
+   * position is kept as long as only notifications follow it. To save memory, the watcher's next
+   * notification overwrites the message at that position.
    */
   private final Map<Long, Integer> notices = new TreeMap<>();
 
@@ -155,8 +156,8 @@ public final class WatchingClient {
 
   /**
    * Whether a progress notification for the whole stream has reported {@code revision} or later.
-   * Until then, this method requests one periodically. The store sends none while a watcher waits
-   * for a future revision, as a resumed watcher may.
+   * Until then, this method requests a notification periodically. The store sends no notification
+   * while a watcher waits for a future revision, which can happen after the watcher is resumed.
    */
   public boolean hasNotice(long revision) {
     if (wanted.stream().anyMatch(range -> range.beginsAfter(revision))) {
@@ -431,7 +432,8 @@ public final class WatchingClient {
   }
 
   /**
-   * Retries a refused watcher after a delay. It uses a new stream if the token was refused. After
+   * Retries a refused watcher after a delay. The retry uses a new stream if the token was refused.
+   * After
    * the fault phase the permissions no longer change, so the client switches to root to catch up.
    */
   private void retry(WatchedRange range, Reason reason, WatchConnection from) {

@@ -2,10 +2,10 @@
 /**
  * Clients, and the recording of their requests and responses.
  *
- * <p>A {@link io.cairn.simulator.load.LoadClient} makes one call at a time and never repeats one; a
+ * <p>A {@link io.cairn.simulator.load.LoadClient} makes one call at a time and never retries; a
  * {@link io.cairn.simulator.load.WatchingClient} follows changes and resumes where it was
- * disconnected. {@link io.cairn.simulator.load.Recorder} keeps the history. Clients use the store's
- * services, and nothing else of a member.
+ * disconnected. {@link io.cairn.simulator.load.Recorder} keeps the history. Clients access a member
+ * only through the store's services.
  */
 @NullMarked
 package io.cairn.simulator.load;

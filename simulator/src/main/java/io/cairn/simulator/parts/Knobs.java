@@ -25,7 +25,8 @@ import io.cairn.spi.environment.Rng;
  *     it
  * @param recentBytes the size of the recent log, and the limit on history that was fetched for
  *     watchers
- * @param longestValueBytes the length of a few of the values that clients write; 0 if all values
+ * @param longestValueBytes the length of the occasional large values that clients write; 0 if all
+ * values
  *     are small
  */
 public record Knobs(

@@ -4,8 +4,9 @@
  *
  * <p>Start reading at {@link io.cairn.simulator.parts.Parts}. A consensus engine is provided by a
  * {@link io.cairn.conformancetests.consensus.ConsensusFixture}, the same class that the conformance
- * kit uses, and may implement optional interfaces ({@link io.cairn.simulator.parts.KnownLog},
- * {@link io.cairn.simulator.parts.CoreInside}); a storage backend is used unchanged. Cairn's own
+ * kit uses. The engine may implement optional interfaces ({@link
+ * io.cairn.simulator.parts.KnownLog},
+ * {@link io.cairn.simulator.parts.CoreInside}). A storage backend is used unchanged. Cairn's own
  * parts are provided in the same way. Nothing here knows the structure of a cluster or its faults.
  */
 @NullMarked

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The content of one database server, and the functions of {@code schema.sql} on it. */
+/** The tables of one database server, and the functions of {@code schema.sql} that operate on them.
+ */
 @OnLane("simulation")
 final class JournalTables {
   private record MemberRow(

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A primary with a synchronous standby.
  *
- * <p>While faults are allowed, requests and responses are lost, transactions commit after their
+ * <p>While faults are enabled, the following can happen: requests and responses are lost,
+ * transactions commit after their
  * caller has given up, waits for the standby are cancelled, and the standby takes over. The deposed
  * primary continues to run the statements of connected members, but cannot confirm a commit.
  */
@@ -67,7 +68,7 @@ final class SimulatedDatabase {
     this.rng = surroundings.newRng();
   }
 
-  /** Opens the journal for one process, whose stages complete on {@code lane}. */
+  /** Opens the journal for one process. The journal's stages complete on {@code lane}. */
   Journal connect(long cluster, long member, Lane lane) {
     if (primary == null) {
       primary = new JournalTables(cluster);

@@ -6,7 +6,8 @@ import java.util.List;
 /** A fault or an operator's action. The member is given by its number, or {@link #LEADER}. */
 public sealed interface Fault {
   /**
-   * A placeholder for the leader at the time of the fault. In a restart, it means any member that
+   * A placeholder for the leader at the time of the fault. In a restart, this value means any
+   * member that
    * is down.
    */
   long LEADER = 0;
@@ -36,7 +37,7 @@ public sealed interface Fault {
   /** A machine is suspended, as a virtual machine can be. Its clock stops too. */
   record Sleep(long member, long millis) implements Fault {}
 
-  /** No messages from one member reach another member. */
+  /** All messages from member {@code from} to member {@code to} are lost. */
   record Cut(long from, long to) implements Fault {}
 
   /** Restores all connections to the default properties. */
@@ -125,7 +126,7 @@ public sealed interface Fault {
   /** A fault and its moment, in milliseconds from the beginning. */
   record Timed(long atMillis, Fault fault) {}
 
-  /** Classes of faults, each of which a seed turns on or off. */
+  /** The classes of faults. A seed enables or disables each class. */
   enum Kind {
     /** Crashes and restarts of processes. */
     KILL,

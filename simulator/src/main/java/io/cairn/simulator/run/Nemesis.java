@@ -225,7 +225,8 @@ final class Nemesis {
     }
   }
 
-  /** At most a minority of the voters may be damaged, which excludes clusters of one or two. */
+  /** Whether a member may be damaged. Only a minority of the voters may be damaged, so clusters of
+   * one or two members are exempt. */
   private boolean mayBeDamaged(SimulatedMember member) {
     return !member.isUp() && canLoseOne();
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the initial number of members
  * @param clients the number of clients that make calls
  * @param watchers the number of clients that watch, each with several watchers
- * @param idlePercent the percentage of those that read nothing until the faults stop
+ * @param idlePercent the percentage of watching clients that read nothing until the faults stop
  * @param users whether clients act as users, whose roles and permissions change during the run
  * @param millis the duration of the fault phase
  * @param knobs the sizes and periods of members

@@ -35,7 +35,7 @@ final class Repairs {
     this.rng = rng;
   }
 
-  /** The repaired members, which form a majority; may grow. */
+  /** The repaired members, which form a majority. The list may grow later. */
   List<SimulatedMember> core() {
     return core;
   }
@@ -52,8 +52,8 @@ final class Repairs {
 
   /**
    * Keeps a member faulty: stopped, or disconnected in one or both directions. The member is never
-   * reachable from only part of the repaired majority. Otherwise it could help a leader to keep its
-   * quorum although the other members never hear from that leader.
+   * reachable from only part of the repaired majority. A partly reachable member could preserve the
+   * quorum of a leader that the other members never hear from.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);
@@ -71,7 +71,7 @@ final class Repairs {
     }
   }
 
-  /** Repairs a member, and its connections with the repaired ones. */
+  /** Repairs a member and its connections to the members that are already repaired. */
   private void repair(SimulatedMember member) {
     cluster.outside().cutOff(member.id(), false);
     member.repair();
@@ -158,7 +158,7 @@ final class Repairs {
     return intact(voters).size() > voters.size() / 2;
   }
 
-  /** The undamaged members that do not depend on others to rebuild their engine. */
+  /** The members that are undamaged and need no help from others to rebuild their engine. */
   private List<Long> intact(List<Long> ids) {
     return undamaged(ids).stream()
         .filter(id -> {
@@ -208,7 +208,7 @@ final class Repairs {
    * Repairs all current members of the cluster. A pending membership change may still be applied
    * meanwhile.
    *
-   * @param repaired the repaired members, which may grow
+   * @param repaired the members repaired so far; this method adds to the list
    */
   List<SimulatedMember> repairAllMembers(List<SimulatedMember> repaired) {
     Configuration newest = newestConfiguration();
@@ -229,8 +229,8 @@ final class Repairs {
   }
 
   /**
-   * Whether every member whose directory was wiped or replaced by an older copy has been refused
-   * and has exited. Starts wiped members that are down.
+   * Whether all wiped or rolled-back members have been refused and have exited. This method also
+   * starts wiped members that are down.
    */
   boolean areOutdatedRefused() {
     Configuration newest = newestConfiguration();
@@ -249,8 +249,8 @@ final class Repairs {
 
   /**
    * Stops removed members that would otherwise wait forever, as an operator would. Such a member
-   * was removed before it learned of the current members, so it cannot contact any member that
-   * would refuse it.
+   * was removed before it learned of the current members, so it cannot contact them and never
+   * learns of its removal.
    */
   private void stopUnreachableRemovedMembers(List<Long> belonging) {
     List<Long> current = undamaged(belonging);

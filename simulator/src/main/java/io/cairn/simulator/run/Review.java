@@ -22,15 +22,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Reviews the history of a finished run: checks it, and counts the situations in it. */
+/** Checks the history of a finished run, and counts the situations that occurred in the run. */
 @OnLane("owner")
 final class Review {
   /** How many steps the search may take per component. */
   private static final long SEARCH_STEPS = 200_000;
 
   /**
-   * The maximum length of a history that is searched for an order. Each step examines all calls
-   * without a response, so the time grows faster than the history.
+   * Longer histories than this are not searched for an order. Each search step examines all calls
+   * without a response, so the search time grows faster than linearly.
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
 

@@ -24,13 +24,13 @@ public final class Swarm {
   private static final long LONG_MILLIS = 300_000;
 
   /**
-   * The duration of a lease run. It is long enough for leases to be checkpointed, and for some
+   * The duration of a lease run. This is long enough for leases to be checkpointed, and for some
    * checkpointed leases to expire.
    */
   private static final long LEASES_MILLIS = 1_000_000;
 
-  // The factor by which calls and faults are rarer in a long run, which tests slow processes such
-  // as lease expiry.
+  // The factor by which calls and faults are rarer in a long run. Long runs test slow mechanisms
+  // such as lease expiry.
   private static final int LONG_THINKING = 64;
   private static final long MILLIS_PER_PEACE = 37_500;
 
@@ -220,8 +220,8 @@ public final class Swarm {
     Swarm swarm = new Swarm(rng.split("nemesis"), members, millis);
     swarm.draw();
     Knobs knobs = Knobs.draw(rng.split("knobs"));
-    // Installing a snapshot may leave a call without a response, which L7 forbids if all members
-    // are healthy.
+    // Use a short log only if the faults make some member unhealthy. Installing a snapshot may
+    // leave a call without a response, and L7 forbids that if all members are healthy.
     boolean shortLog =
         !Plan.leaveMembersHealthy(swarm.faults) && rng.split("short log").below(2) == 0;
     return new Plan(
@@ -238,7 +238,8 @@ public final class Swarm {
         swarm.faults);
   }
 
-  /** Counts, sizes and periods are each reduced in two of three plans, independently. */
+  /** Draws a scale. Counts, sizes and periods are reduced independently, each with probability 2/3.
+   */
   private static Scale drawScale(Rng rng) {
     return new Scale(
         rng.below(3) == 0 ? Scale.FULL.countMax() : 2 << rng.below(3),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Seeds: the plans that they generate, the execution of a run, and its report.
+ * Generates a plan from a seed, runs the plan, and reports the outcome.
  *
  * <p>{@link io.cairn.simulator.run.Plan} has all faults and the workload of a run, generated from a
  * seed in advance or read from a file; {@link io.cairn.simulator.run.Simulation} executes a plan;

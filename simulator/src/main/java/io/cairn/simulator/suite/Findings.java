@@ -18,8 +18,8 @@ public final class Findings {
   private Findings() {}
 
   /**
-   * Writes the schedule of a failed run, its last events and its history into files below {@code
-   * target/simulations} of the working directory, named by its seed.
+   * Writes the schedule, the last events and the history of a failed run to files. The files are
+   * named after the seed, and are under {@code target/simulations} in the working directory.
    *
    * @return a summary: the seed, the first violations, and the location of the files
    */

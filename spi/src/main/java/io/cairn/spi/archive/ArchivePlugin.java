@@ -7,16 +7,17 @@ import io.cairn.spi.plugin.PluginContext;
 import java.net.URI;
 
 /**
- * A plugin of the kind {@code ARCHIVE}. Its name is the scheme of the URLs that it opens, and
- * {@code --archive-url} chooses it.
+ * A plugin of the kind {@code ARCHIVE}. The plugin's name is the URL scheme that it handles. The
+ * scheme in {@code --archive-url} selects the plugin.
  */
 @ThreadSafe
 public interface ArchivePlugin extends Plugin {
   /**
-   * Creates the store at {@code url} without contacting it, because a member must start while its
+   * Creates the store at {@code url} without contacting it, because a member must be able to start
+   * while its
    * archive is unavailable. In {@code cairnutl}, the context offers only settings, log and clock.
    *
-   * @param url has no user, query or fragment
+   * @param url the location of the store, without a user, query or fragment
    * @throws IllegalArgumentException with a message for the operator if the URL or an option is
    *     invalid
    */

@@ -8,21 +8,22 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A set of named objects that do not change (B1-B7).
+ * A set of named, immutable objects (B1-B7).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Every method may block on the network or a disk. A
- * member calls the store from threads that no request waits for, and abandons a call that takes too
+ * member calls the store from background threads, so no request waits for the store. The member
+ * abandons a call that takes too
  * long.
  *
  * <p><b>Ownership.</b> Content that is passed in belongs to the caller again when the call returns.
  * Returned content belongs to the caller.
  *
- * <p><b>Failure.</b> Methods throw {@link IOException}. Its message is shown to operators, so it
- * names the cause and contains no credentials. The store remains usable after a failure.
+ * <p><b>Failure.</b> Methods throw {@link IOException}. Operators see the message, so the message
+ * must name the cause and must not contain credentials. The store remains usable after a failure.
  */
 @ThreadSafe
 public interface ObjectStore extends AutoCloseable {
-  /** The size of the largest object. Most objects are smaller than 16 MiB. */
+  /** The maximum size of an object. Most objects are smaller than 16 MiB. */
   int OBJECT_BYTES_MAX = 1 << 30;
 
   /** Stores an object durably (B1, B2). */
@@ -32,11 +33,14 @@ public interface ObjectStore extends AutoCloseable {
   Optional<Bytes> get(String name) throws IOException;
 
   /**
-   * Passes names to {@code visitor} in ascending order, until it returns false (B4). The store may
+   * Passes names to {@code visitor} in ascending order, until the visitor returns false (B4). The
+   * store may
    * call the visitor on another thread, but not after this method has returned.
    *
-   * @param prefix empty, or a directory with a final {@code /}
-   * @param after only greater names are listed; it may be empty, and need not be a valid name
+   * @param prefix the prefix of the names to list: either empty, or a directory with a trailing
+   * {@code /}
+   * @param after the exclusive lower bound of the names; it may be empty, and need not be a valid
+   * name
    */
   void list(String prefix, String after, Predicate<String> visitor) throws IOException;
 

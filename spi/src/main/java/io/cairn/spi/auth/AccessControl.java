@@ -11,9 +11,10 @@ import java.util.List;
 /**
  * Users, roles and permissions as replicated state (A1-A4).
  *
- * <p><b>Threads.</b> {@link #load} and {@link #apply} on the apply lane; {@link #view} anywhere.
- * <b>Failure.</b> {@link #apply} throws {@link io.cairn.spi.store.StoreException} for a refusal,
- * and then has changed nothing.
+ * <p><b>Threads.</b> {@link #load} and {@link #apply} are called on the apply lane. Any thread may
+ * call {@link #view}.
+ * <b>Failure.</b> {@link #apply} throws {@link io.cairn.spi.store.StoreException} to refuse a
+ * command. A refused command changes nothing.
  */
 @ThreadSafe
 public interface AccessControl {
@@ -40,11 +41,11 @@ public interface AccessControl {
 
   /**
    * Reserves memory for a command before this member proposes it. Any thread may call this. {@link
-   * #apply} must not enforce such limits, because they differ between members (A1).
+   * #apply} must not enforce memory limits, because they differ between members (A1).
    *
    * @return an action that releases the reservation; it is run once, when the proposal has
    *     completed
-   * @throws io.cairn.spi.store.StoreException if the state must not grow by this command
+   * @throws io.cairn.spi.store.StoreException if this command would make the state too large
    */
   default Runnable admit(AuthRequest command) {
     return () -> {};

@@ -23,9 +23,10 @@ public interface AccessDirectory extends AccessView {
   }
 
   /**
-   * The oldest auth revision whose tokens can still be valid for a user (A9). It is never earlier
-   * than the user's creation, its last password change, or the last time access control was
-   * disabled. It may differ between members, so applying an entry must not depend on it.
+   * The oldest auth revision whose tokens can still be valid for a user (A9). This revision is
+   * never earlier than the user's creation, the user's last password change, or the last time
+   * access control was disabled. The result may differ between members, so it must not affect how
+   * an entry is applied.
    */
   default long credentialsSince(String user) {
     return revision();

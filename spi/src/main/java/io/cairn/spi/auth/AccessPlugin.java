@@ -6,7 +6,8 @@ import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 
 /**
- * A plugin of the kind {@code AUTH}. A server has at most one; without one, everything is
+ * A plugin of the kind {@code AUTH}. A server has at most one such plugin. If it has none,
+ * everything is
  * permitted.
  */
 @ThreadSafe

@@ -24,8 +24,8 @@ import java.security.NoSuchAlgorithmException;
  *   <tr><td>{@code r} and the role's name</td><td>a {@link RoleRecord}</td></tr>
  * </table>
  *
- * <p>Names of more than {@value #NAME_BYTES_MAX} bytes are replaced by their SHA-256 in keys, which
- * then begin with {@code U} or {@code R}. The values hold the whole name.
+ * <p>In a key, a name of more than {@value #NAME_BYTES_MAX} bytes is replaced by its SHA-256. Such
+ * a key begins with {@code U} or {@code R}. The values hold the whole name.
  */
 public final class AccessTable {
   /** The table of users and roles. */

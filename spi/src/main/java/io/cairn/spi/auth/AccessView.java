@@ -17,7 +17,7 @@ public interface AccessView {
   /**
    * Decides whether {@code identity} may have {@code access}.
    *
-   * @return null if it may, otherwise the reason for the refusal
+   * @return null if the access is permitted, otherwise the reason for the refusal
    */
   @Nullable Reason check(Identity identity, Access access);
 }

@@ -7,8 +7,7 @@ import java.util.List;
  * The identity of an authenticated or anonymous caller.
  *
  * @param user the user's name, empty for an anonymous caller
- * @param revision the revision of the access-control state that the credential was issued at, 0 if
- *     none
+ * @param revision the auth revision at which the credential was issued; 0 if there is none
  * @param roles names of roles that the credential itself grants, in addition to the user's roles;
  *     ascending, without duplicates
  */

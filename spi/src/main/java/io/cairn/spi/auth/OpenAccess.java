@@ -10,7 +10,7 @@ import io.cairn.spi.store.StoreException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The access control of a distribution that has none: authentication is always disabled. */
+/** The fallback for a distribution without access control. Authentication is always disabled. */
 final class OpenAccess implements AccessControl, AccessView {
   @Override
   public boolean isManageable() {

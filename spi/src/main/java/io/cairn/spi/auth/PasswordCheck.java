@@ -10,8 +10,9 @@ import java.util.Optional;
 /**
  * Checks the passwords of accounts that are kept outside the store. Cairn issues the tokens.
  *
- * <p>The checks of a server are called in the order of their plugins' names, until one accepts.
- * They are never called for a user that exists in the store, and cannot log a client in as such a
+ * <p>The checks of a server are called in the order of their plugins' names, until a check accepts
+ * the login. Checks are never called for a user that exists in the store, and cannot log a client
+ * in as such a
  * user.
  *
  * <ul>

@@ -4,7 +4,7 @@ package io.cairn.spi.consensus;
 /**
  * The position of a state machine in the log.
  *
- * @param index the index of the last entry whose effects it holds, 0 for none
+ * @param index the index of the last entry that the state machine has applied; 0 for none
  * @param term that entry's term
  * @param configuration the members as of that entry
  */

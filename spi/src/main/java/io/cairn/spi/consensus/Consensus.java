@@ -11,7 +11,8 @@ import java.util.function.Supplier;
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Only {@link #start} and {@link #stop}. <b>Ownership.</b>
  * A proposal and its payload belong to the engine until they are applied or dropped.
- * <b>Failure.</b> Stages fail with {@link ConsensusException}; a storage failure ends the process
+ * <b>Failure.</b> Stages fail with {@link ConsensusException}; a storage failure terminates the
+ * process
  * (C11).
  */
 @ThreadSafe
@@ -20,11 +21,12 @@ public interface Consensus {
   long NO_INDEX = -1;
 
   /**
-   * The index after which the log begins: the index of the last received snapshot that the log has
-   * recorded (C15), or of the last truncated entry. It is called before {@link #start}, so that the
+   * Returns the index after which the log begins. This is the index of the last truncated entry, or
+   * of the last received snapshot that the log has recorded (C15). This method is called before
+   * {@link #start}, so that the
    * state machine can open the state that matches the log.
    *
-   * <p>An engine that never receives snapshots may leave it at 0.
+   * <p>An engine that never receives snapshots may always return 0.
    *
    * @throws ConsensusException if the log cannot be read
    */
@@ -37,7 +39,8 @@ public interface Consensus {
    * returns.
    *
    * @throws ConsensusException if the log cannot be opened; the message names the file, the offset
-   *     and the remedy. If the state machine ends before the log begins, the cause is an {@link
+   *     and the remedy. If there is a gap between the state machine's applied index and the start
+   * of the log, the cause is an {@link
    *     io.cairn.spi.storage.StorageException.Damaged}
    */
   void start(StateMachine machine);
@@ -46,7 +49,8 @@ public interface Consensus {
   void propose(Proposal proposal);
 
   /**
-   * Proposes a change of the configuration, which must differ from the current one in one member.
+   * Proposes a configuration change. The new configuration must differ from the current
+   * configuration in exactly one member.
    */
   void proposeChange(ConfigurationChange change, Proposal proposal);
 
@@ -64,7 +68,8 @@ public interface Consensus {
    */
   long tryReadIndex();
 
-  /** Transfers leadership to {@code member}; completes when that member is known to lead. */
+  /** Transfers leadership to {@code member}. The stage completes when that member is known to be
+   * the leader. */
   CompletionStage<Void> transferLeadership(long member);
 
   /** The engine's status: a consistent snapshot, possibly slightly stale. */
@@ -77,8 +82,9 @@ public interface Consensus {
   long acknowledgedIndex(long member);
 
   /**
-   * Whether commits need a majority of the voters. An engine whose members share one log that is
-   * kept elsewhere returns false: any one member can serve, and a member's data directory is only a
+   * Whether commits need a majority of the voters. An engine returns false if its members share one
+   * external log. Any single member can then serve requests, and a member's data directory is only
+   * a
    * cache.
    */
   default boolean needsMajority() {
@@ -86,21 +92,23 @@ public interface Consensus {
   }
 
   /**
-   * How long {@code member} has been silent, counting only the time in which this member could
-   * reach the shared log; 0 if that is unknown. It is called only if the engine {@linkplain
-   * #needsMajority needs no majority}.
+   * Returns how long {@code member} has been silent, or 0 if that is unknown. Time counts only
+   * while the local member can reach the shared log. This method is called only if the engine
+   * {@linkplain #needsMajority needs no majority}.
    */
   default long silentNanos(long member) {
     return 0;
   }
 
   /**
-   * Registers an alternative to terminating the process when other members prove that this member
-   * has {@linkplain ConsensusException#isLogLost lost its log}. Call it before {@link #start}. If
+   * Registers a handler that is called when other members prove that this member
+   * has {@linkplain ConsensusException#isLogLost lost its log}. Without a handler, the engine
+   * terminates the process. Call this method before {@link #start}. If
    * {@code takesOver} returns true, the engine sends no further message, and the caller stops the
    * engine. An engine may ignore this registration.
    *
-   * @param takesOver called on a lane or within {@link #start}; must not block
+   * @param takesOver the handler. It is called on a lane or within {@link #start}, and must not
+   * block
    */
   default void whenLogIsLost(Predicate<ConsensusException> takesOver) {}
 
@@ -110,16 +118,19 @@ public interface Consensus {
   }
 
   /**
-   * Obtains a snapshot from another member, for a member whose state machine has lost its state but
-   * whose log is intact. It is called instead of {@link #start}, and only {@link #stop} may follow.
+   * Obtains a snapshot from another member. This is needed when the local state machine has lost
+   * its state but the log is intact. This method is called instead of {@link #start}, and only
+   * {@link #stop} may follow.
    * The member neither votes nor acknowledges entries meanwhile.
    *
-   * <p>The engine retries until it has a snapshot that a later {@link #start} can continue from. It
-   * records that snapshot in its log and then installs it (C15). It keeps the member's vote, and
+   * <p>The engine retries until it has a snapshot that a later {@link #start} can continue from.
+   * The engine records that snapshot in the log and then installs the snapshot (C15). The engine
+   * keeps the member's vote, and
    * every entry that may have been committed after the snapshot.
    *
    * @param sinks opens the sink of a transfer, as {@link StateMachine#receiveSnapshot} does
-   * @return completes on a lane when a snapshot is installed, or fails if no member will send one
+   * @return a stage that completes on a lane when a snapshot is installed, or fails if no member
+   * will send one
    * @throws ConsensusException if the log cannot be opened
    */
   default CompletionStage<Void> fetchSnapshot(Supplier<SnapshotSink> sinks) {

@@ -49,8 +49,9 @@ public final class ConsensusException extends RuntimeException {
   }
 
   /**
-   * Whether the log lacks votes or entries on which other members may rely. The member must not
-   * take part under its id again. This is false if the log only cannot be read at the moment.
+   * Whether the log lacks votes or entries on which other members may rely. If so, the member must
+   * never take part in the cluster under the same ID again. The result is false if the log is only
+   * temporarily unreadable.
    */
   public boolean isLogLost() {
     return isLogLost;

@@ -9,7 +9,7 @@ import java.util.List;
  * @param clusterId the cluster ID, which handshakes and files contain
  * @param memberId this member's ID
  * @param incarnation a random number drawn when the member's data directory was created
- * @param boot how often the member has been started
+ * @param boot how many times the member has been started
  * @param bootstrap the initial members of a new cluster, each as the change that adds it; empty
  *     when the directory already has a log or the member joins a running cluster
  * @param heartbeatMillis the heartbeat interval, which is one tick
@@ -19,14 +19,15 @@ import java.util.List;
  * @param waitingBytesMax the maximum bytes of pending proposals (C6)
  * @param waitingProposalsMax the maximum number of pending proposals (C6)
  * @param leaderLeaseReads whether a leader may serve reads without a round of heartbeats while it
- *     holds a lease from a quorum, which saves a round trip but relies on clocks of nearly the same
- *     rate; the server never asks for it, and Cairn's own engine always confirms reads
- * @param snapshotBytesPerSecondMax how fast a snapshot is sent to another member; 0 for no limit
+ *     holds a lease from a quorum. This saves a round trip, but requires clocks that run at nearly
+ * the same rate. The server never enables this option, and Cairn's own engine always confirms reads
+ * @param snapshotBytesPerSecondMax the maximum rate at which a snapshot is sent to another member;
+ * 0 for no limit
  * @param goesOnAlone whether the member removes all others from its configuration and continues
  *     alone with everything in its log; this is {@code --force-new-cluster}, for clusters that have
  *     lost their majority permanently
- * @param hastensFirstElection whether a member that has started and reaches a majority shortens its
- *     first election timeout to about two heartbeats; this is {@code
+ * @param hastensFirstElection whether a member shortens its first election timeout to about two
+ * heartbeats if it can reach a majority. This is {@code
  *     --initial-election-tick-advance}, and must not be combined with {@code leaderLeaseReads}
  */
 public record ConsensusOptions(

@@ -5,7 +5,8 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 
-/** A plugin of the kind {@code CONSENSUS}. A server runs the one that {@code --consensus} names. */
+/** A plugin of the kind {@code CONSENSUS}. A server runs the plugin that {@code --consensus} names.
+ */
 @ThreadSafe
 public interface ConsensusPlugin extends Plugin {
   /** Creates the engine without starting it. */
@@ -20,12 +21,13 @@ public interface ConsensusPlugin extends Plugin {
   }
 
   /**
-   * Creates the log of a member that was restored from a backup, and whose state is at {@code
+   * Creates the log of a member that was restored from a backup. The restored state is at {@code
    * point}. The log is durable when this method returns.
    *
    * @param context offers the options, the {@code EventLog} and the {@code Disk} of the data
    *     directory
-   * @throws IllegalStateException if this engine cannot begin from a backup, which is the default
+   * @throws IllegalStateException if this engine cannot start from a backup. The default
+   * implementation always throws
    */
   default void beginLog(PluginContext context, ConsensusOptions options, AppliedPoint point) {
     throw new IllegalStateException(

@@ -15,7 +15,8 @@ public interface Proposal {
 
   /**
    * Whether the proposer already has many proposals or bytes in flight. An engine may drop such a
-   * proposal shortly before its bound is reached (C6), so that one client cannot fill the queue for
+   * proposal shortly before the limit on pending proposals is reached (C6), so that one client
+   * cannot fill the queue for
    * all others.
    */
   default boolean isFromBusyClient() {
@@ -23,8 +24,9 @@ public interface Proposal {
   }
 
   /**
-   * Reports that the proposal will not be returned in an entry. Called on a lane of the engine, or
-   * within the proposing call if it is refused at once. Must return quickly.
+   * Reports that the proposal will not be returned in an entry. The engine calls this on one of its
+   * lanes, or within the proposing call if the proposal is refused at once. This method must return
+   * quickly.
    */
   void dropped(DropReason reason);
 }

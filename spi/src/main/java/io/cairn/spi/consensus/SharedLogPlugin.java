@@ -6,7 +6,7 @@ import io.cairn.spi.plugin.PluginContext;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A consensus plugin whose members share one log that is kept elsewhere. Its engine {@linkplain
+ * A consensus plugin whose members share one external log. Its engine {@linkplain
  * Consensus#needsMajority needs no majority}.
  *
  * <p>The server ignores {@code --initial-cluster} for such an engine, and passes no initial
@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 public interface SharedLogPlugin extends ConsensusPlugin {
   /**
    * Returns the id of the cluster that the log belongs to, and creates the log if there is none.
-   * The server calls this for a member without a data directory. It may block until the log can be
+   * The server calls this for a member without a data directory. The call may block until the log
+   * can be
    * reached.
    *
    * @param stopRequested completes when the server is asked to stop

@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
  * Sends a snapshot to another member, in parts (C13, C14).
  *
  * <p><b>Threads.</b> One lane of the engine. <b>Blocking.</b> {@link #next} may read from storage.
- * <b>Failure.</b> An exception ends the transfer, not the member.
+ * <b>Failure.</b> An exception aborts the transfer, and the member keeps running.
  */
 @OnLane("snapshot")
 public interface SnapshotSource extends AutoCloseable {
   /**
-   * The next part, of about a mebibyte at most, or null after the last. The state machine continues
+   * Returns the next part, or null after the last part. A part is at most about 1 MiB. The state
+   * machine continues
    * to apply entries meanwhile; the snapshot's log position is therefore fixed only by the last
    * parts.
    */
@@ -22,7 +23,7 @@ public interface SnapshotSource extends AutoCloseable {
 
   /**
    * Whether the state grows about as fast as it is sent, so that a throttled transfer might never
-   * end. Once true, it stays true.
+   * finish. Once the result is true, it stays true.
    */
   boolean fallsBehind();
 
@@ -33,7 +34,7 @@ public interface SnapshotSource extends AutoCloseable {
    */
   AppliedPoint point();
 
-  /** Releases the source's resources. It may be called before the last part. */
+  /** Releases the source's resources. This method may be called before the last part. */
   @Override
   void close();
 }

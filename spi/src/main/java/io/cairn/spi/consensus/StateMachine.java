@@ -8,19 +8,22 @@ import java.util.List;
 /**
  * Applies committed entries in order (C1, C2, C9).
  *
- * <p><b>Threads.</b> The apply lane, except for the methods that name another one. <b>Blocking.</b>
+ * <p><b>Threads.</b> The apply lane, unless a method's documentation names another lane.
+ * <b>Blocking.</b>
  * Applying may wait when unflushed state has reached its bound. <b>Failure.</b> Applying must
  * handle every entry: any exception terminates the process.
  */
 @OnLane("apply")
 public interface StateMachine {
-  /** The position in the log of the recovered state; called once, before anything else. */
+  /** Returns the log position of the recovered state. The engine calls this once, before any other
+   * method. */
   AppliedPoint appliedPoint();
 
   /**
    * Applies committed entries, publishes the outcome and then completes their proposals.
    *
-   * @param entries at least one, ascending without gaps; the list belongs to the engine again when
+   * @param entries one or more entries, in index order without gaps; the list belongs to the engine
+   * again when
    *     the call returns
    */
   void apply(List<CommittedEntry> entries);
@@ -43,7 +46,7 @@ public interface StateMachine {
   @OnLane("snapshot")
   SnapshotSource sendSnapshot(Bytes resumeFrom);
 
-  /** Begins to receive a snapshot (C13). Only one is received at a time. */
+  /** Begins to receive a snapshot (C13). Only one snapshot is received at a time. */
   @OnLane("snapshot")
   SnapshotSink receiveSnapshot();
 
@@ -52,9 +55,9 @@ public interface StateMachine {
   long durableIndex();
 
   /**
-   * Whether this state machine currently accepts committed commands that this member's log does not
-   * hold durably yet (C1). It then stores no state beyond the index of {@link #logged}. The engine
-   * asks often, so the call must be cheap.
+   * Whether this state machine currently accepts committed commands before they are durable in this
+   * member's log (C1). If so, the state machine stores its state only up to the index passed to
+   * {@link #logged}. The engine calls this method often, so the call must be cheap.
    */
   @OnLane("any")
   default boolean appliesBeforeLogged() {
@@ -64,7 +67,7 @@ public interface StateMachine {
   /**
    * Reports that this member's log durably holds the committed entries up to {@code index}. An
    * engine that uses {@link #appliesBeforeLogged} calls this before its first {@link #apply}, and
-   * whenever the index grows. Must not block.
+   * whenever the index grows. This method must not block.
    */
   @OnLane("any")
   default void logged(long index) {}

@@ -8,7 +8,8 @@ import java.io.IOException;
 /**
  * Inspects the data directory of a member that is not running, on behalf of a consensus engine.
  *
- * <p>A server calls it before it creates the engine. Without an implementation, the server assumes
+ * <p>A server uses this interface before creating the engine. Without an implementation, the server
+ * assumes
  * that the member has had contact with other members.
  */
 @ThreadSafe
@@ -16,13 +17,14 @@ import java.io.IOException;
 public interface StoppedMember {
   /**
    * Whether the member with the data directory {@code disk} has ever had contact with other
-   * members. If so, they rely on the entries that it has acknowledged.
+   * members. If so, the other members rely on the entries that this member has acknowledged.
    */
   boolean hasMetOthers(Disk disk) throws IOException;
 
   /**
    * Whether the data directory {@code disk} has a log, even an empty one. The server asks this only
-   * about a member that has run, and refuses to start it without a log. The default leaves that
+   * about a member that has run before. Such a member must have a log to start. The default
+   * implementation leaves that
    * check to the engine.
    */
   default boolean hasLog(Disk disk) throws IOException {

@@ -3,8 +3,8 @@
  * The contract of a consensus engine, which replicates commands to all members in one order.
  *
  * <p>A {@link io.cairn.spi.consensus.Consensus} appends proposals to a replicated log and passes
- * the committed ones, in order, to a {@link io.cairn.spi.consensus.StateMachine}. It never looks
- * inside a command, and the state machine does not depend on the protocol.
+ * the committed ones, in order, to a {@link io.cairn.spi.consensus.StateMachine}. The engine never
+ * looks inside a command, and the state machine does not depend on the protocol.
  *
  * <h2>Rules</h2>
  *
@@ -57,7 +57,7 @@
  *       obtaining a read index and then checking the status.
  * </ul>
  *
- * <p>Each member may have its own log, as in Raft, or all may share one that is kept elsewhere
+ * <p>Each member may have its own log, as in Raft, or all may share one external log
  * ({@link io.cairn.spi.consensus.Consensus#needsMajority}).
  */
 package io.cairn.spi.consensus;

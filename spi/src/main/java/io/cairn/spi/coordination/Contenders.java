@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 /** The contenders for a name, served in the order in which their keys were created. */
 @ThreadSafe
 final class Contenders {
-  /** The TTL of the lease that is granted to a client that supplies no lease. */
+  /** The TTL of the lease that is granted automatically if the client supplies none. */
   private static final long TTL_SECONDS = 60;
 
   private static final Bytes SEPARATOR = Bytes.utf8("/");
@@ -42,7 +42,7 @@ final class Contenders {
    *
    * @param name the prefix of the keys of all contenders
    * @param own the contender's key, as it was when the contender arrived
-   * @param oldest whether no contender is before it
+   * @param oldest whether the contender is first in the queue
    * @param header the header of the transaction that found or created the key
    */
   record Place(Bytes name, KeyValue own, boolean oldest, ResponseHeader header) {}
@@ -116,7 +116,7 @@ final class Contenders {
    * Completes when no older key is left and the contender's own key still exists. If {@code wait}
    * ends first, or an error occurs, the contender's key is deleted.
    *
-   * @param expired the error message if its lease has expired meanwhile
+   * @param expired the error message if the contender's lease has expired meanwhile
    */
   CompletionStage<ResponseHeader> awaitTurn(
       Caller caller, Caller.Call wait, Place place, String expired) {

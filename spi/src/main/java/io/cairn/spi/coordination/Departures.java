@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deletes the keys of contenders that have stopped waiting, a limited number at a time.
  *
- * <p>A connection that closes can end thousands of waits at once. Their deletions would overflow
- * the store's queue of writes, and the store would then refuse both the deletions and the writes of
+ * <p>Closing one connection can cancel thousands of waits at once. Without a limit, the resulting
+ * deletions would overflow the store's write queue. The store would then refuse both the deletions
+ * and the writes of
  * other clients.
  */
 @ThreadSafe
@@ -57,7 +58,8 @@ final class Departures {
   }
 
   /**
-   * Deletes {@code contender} with the permissions of {@code caller}, whose call may have ended.
+   * Deletes {@code contender} with the permissions of {@code caller}. The caller's call may already
+   * have ended.
    */
   void add(Caller caller, KeyValue contender) {
     String token = caller.token();
@@ -85,11 +87,12 @@ final class Departures {
   }
 
   /**
-   * Sends the deletion of {@code key} at once if it is queued. The result completes when the
-   * deletion is over, so that a contender that rejoins the queue can wait for it and does not lose
-   * its new key.
+   * Sends the deletion of {@code key} at once if that deletion is queued. The stage completes when
+   * the deletion has finished. A returning contender waits for the stage, so that the deletion
+   * cannot remove the contender's new key.
    *
-   * <p>The deletion is never dropped, because the returning contender is not yet authenticated.
+   * <p>The deletion is sent rather than cancelled, because the returning contender is not yet
+   * authenticated.
    */
   CompletionStage<?> finishNow(Bytes key) {
     Departure queued;

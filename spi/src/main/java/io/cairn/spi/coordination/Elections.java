@@ -134,7 +134,7 @@ public final class Elections {
         });
   }
 
-  /** The current leader and all later ones, with each value that they proclaim. */
+  /** Observes the current leader and all later leaders, including each value that they proclaim. */
   public LeaderChanges observe(Caller caller, Bytes name) {
     return new LeaderChanges(store, caller, Contenders.keys(name));
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that the leaders of an election proclaim, in order. Later values stay in the store
- * until the previous value has been requested.
+ * The values that the leaders of an election proclaim, in order. Values are read from the store on
+ * demand.
  */
 @OnLane("executor of the call")
 public final class LeaderChanges implements AutoCloseable {
@@ -68,7 +68,7 @@ public final class LeaderChanges implements AutoCloseable {
             caller.call().executor());
   }
 
-  /** Waits for the first contender to appear, which becomes the leader. */
+  /** Waits for the first contender to appear. That contender becomes the leader. */
   private CompletionStage<Leader> first(KeyChanges all) {
     watch(all);
     return all.next()

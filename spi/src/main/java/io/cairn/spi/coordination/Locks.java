@@ -29,7 +29,8 @@ public final class Locks {
    *
    * @param key the key that exists as long as the lock is held; comparing it in a transaction makes
    *     a write depend on the lock
-   * @param revision the revision at which the key was created; each holder has a greater one
+   * @param revision the revision at which the key was created; this revision increases with each
+   * new holder
    */
   public record Held(ResponseHeader header, Bytes key, long revision) {}
 

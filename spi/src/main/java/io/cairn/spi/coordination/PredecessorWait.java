@@ -13,11 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until a contender is the oldest. It watches the next older key, and searches again when
+ * Waits until a contender is the oldest. This class watches the next older key, and searches again
+ * when
  * that key is deleted.
  *
  * <p>The steps are not chained into one future, so the memory of a wait does not grow with the
- * number of contenders that leave before it ends.
+ * number of contenders that leave during the wait.
  */
 @OnLane("executor of the call")
 final class PredecessorWait {
@@ -35,7 +36,8 @@ final class PredecessorWait {
     this.place = place;
   }
 
-  /** Begins to wait, on any thread. The result stays incomplete if the call ends first. */
+  /** Begins to wait. Any thread may call this. The stage never completes if the client's call ends
+   * first. */
   CompletionStage<Void> start() {
     wait.onEnd(this::stopWatching);
     search();

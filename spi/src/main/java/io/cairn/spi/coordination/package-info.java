@@ -4,12 +4,13 @@
  * helpers for transports and clients; a plugin implements nothing here.
  *
  * <p>Contenders for a name own keys with that name as their prefix, each with a lease. The oldest
- * key wins; the others wait until the key before their own is deleted. The member keeps no state
- * for them: a contender that loses its connection, or its member, asks again with the same lease
+ * key wins; every other contender waits until the preceding key is deleted. The member keeps no
+ * state for contenders. If a contender's connection or member fails, the contender retries with the
+ * same lease
  * and keeps its place.
  *
  * <p>A wait continues on the {@linkplain io.cairn.spi.store.Caller.Call#executor executor} of its
- * call. That executor must run one task at a time, and the call must end on it.
+ * call. That executor must run one task at a time, and the call must end on that executor.
  *
  * <p>Start reading at {@link io.cairn.spi.coordination.Locks}.
  */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A directory tree of a member (X5, X6). Paths are relative, with {@code /} between names.
  *
- * <p><b>Threads.</b> Any, but never one that may be interrupted: an interrupt closes a file for all
+ * <p><b>Threads.</b> Any thread that is never interrupted. An interrupt closes a file for all
  * its users. <b>Blocking.</b> Every method may block. <b>Failure.</b> {@link IOException}, whose
  * message names the path.
  */
@@ -22,7 +22,7 @@ public interface Disk {
   /** Whether there is a file or directory of that name. */
   boolean exists(String path) throws IOException;
 
-  /** Renames a file, replacing one that has the new name. */
+  /** Renames a file, replacing any existing file with the new name. */
   void rename(String from, String to) throws IOException;
 
   /** Removes a file or an empty directory; succeeds if there is none. */

@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
 @ThreadSafe
 public interface DiskFile extends AutoCloseable {
   /**
-   * Reads into the remaining space of {@code target} from {@code at} on.
+   * Reads into the remaining space of {@code target} starting at file offset {@code at}.
    *
-   * @return the number of bytes read, less than asked only at the end of the file; -1 beyond it
+   * @return the number of bytes read, or -1 beyond the end of the file. A short read occurs only at
+   * the end of the file
    */
   int read(long at, ByteBuffer target) throws IOException;
 

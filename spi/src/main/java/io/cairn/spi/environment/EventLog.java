@@ -4,7 +4,8 @@ package io.cairn.spi.environment;
 /**
  * The member's log: one line per event with named fields, in etcd's form.
  *
- * <p><b>Threads.</b> Any. <b>Blocking.</b> May write to a pipe or file; not for per-request events.
+ * <p><b>Threads.</b> Any. <b>Blocking.</b> A call may block on a pipe or file, so do not log
+ * per-request events.
  */
 @ThreadSafe
 public interface EventLog {

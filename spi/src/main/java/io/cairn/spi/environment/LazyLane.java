@@ -5,17 +5,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lane that is created on first use, so that a member has no thread for work that it never does.
+ * A lane that is created on first use, so that a member starts only the threads that it needs.
  *
  * <p>This class is not a {@link Lane}, because a {@link Scheduler} accepts only the lanes that it
- * has created. Pass it the result of {@link #get}.
+ * has created. Pass the result of {@link #get} to the scheduler.
  */
 @ThreadSafe
 public final class LazyLane implements Supplier<Lane> {
   private final Scheduler scheduler;
   private final String name;
 
-  // Written once, under the lock; read without it.
+  // This field is written once under the lock, and is read without the lock.
   private volatile @Nullable Lane lane;
 
   /** Prepares a lane of {@code scheduler} without creating it. */

@@ -5,7 +5,7 @@ package io.cairn.spi.environment;
 @ThreadSafe
 @FunctionalInterface
 public interface Probe {
-  /** The probe of production, which never triggers. */
+  /** The probe used in production. It never triggers. */
   Probe NONE = site -> false;
 
   /** Whether the code at {@code site} should take its rare but legal path this time. */

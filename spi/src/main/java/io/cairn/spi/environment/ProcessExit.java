@@ -10,9 +10,9 @@ package io.cairn.spi.environment;
 public interface ProcessExit {
   /**
    * Reports {@code cause} and terminates the process. This method never returns normally. In a
-   * simulation, where only the member stops, it throws.
+   * simulation, it stops only the member and then throws.
    *
-   * @param what says what went wrong, where, and what to do about it
+   * @param what a message that says what went wrong, where, and what to do about it
    */
   Error fail(String what, Throwable cause);
 }

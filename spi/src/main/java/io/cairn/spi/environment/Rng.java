@@ -9,11 +9,13 @@ public interface Rng {
   /** The next 64 random bits. */
   long next();
 
-  /** A number from 0 (inclusive) to {@code bound} (exclusive), which is positive. */
+  /** Returns a number from 0 (inclusive) to {@code bound} (exclusive). The bound must be positive.
+   */
   int below(int bound);
 
   /**
-   * Returns an independent stream for {@code label}. Drawing from it does not affect this stream.
+   * Returns an independent stream for {@code label}. Drawing from the new stream does not affect
+   * this stream.
    */
   Rng split(String label);
 }

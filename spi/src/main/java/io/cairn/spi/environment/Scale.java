@@ -13,18 +13,18 @@ import java.util.function.Supplier;
  * a limit that causes a refusal, must not be scaled.
  *
  * @param countMax the largest number of items in a batch
- * @param bytesDivisor the divisor of sizes; a power of two, so that sizes that are powers of two
- *     keep that property
+ * @param bytesDivisor the divisor of sizes. It is a power of two, so that a power-of-two size
+ * remains a power of two
  * @param timeDivisor the divisor of periods
  */
 public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
-  /** The scale of production, which changes nothing. */
+  /** The scale used in production. It changes nothing. */
   public static final Scale FULL = new Scale(Integer.MAX_VALUE, 1, 1);
 
   private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
 
-  // Whether any thread has set a scale, which lets production skip the thread-local lookup. Only a
-  // thread that has set the flag needs to see it.
+  // Whether any thread has set a scale. This flag lets production skip the thread-local lookup. The
+  // write needs to be visible only to the thread that made it.
   private static boolean isUsed;
 
   /** Validates the settings. */

@@ -13,7 +13,7 @@ public interface Scheduler {
   /** A task that has not run yet. */
   @ThreadSafe
   interface Cancellable {
-    /** Prevents the task from starting, if it has not. */
+    /** Cancels the task, unless it has already started. */
     void cancel();
   }
 }

@@ -3,8 +3,8 @@
  * Access to everything outside the process's own memory: time, randomness, threads, files and logs.
  * Access to other members is in {@code io.cairn.spi.network}.
  *
- * <p>Nothing in the kernel or in the consensus module reaches a clock, a thread, a file or a random
- * source in any other way, so that whole clusters can run in one deterministic thread under a
+ * <p>The kernel and the consensus module access clocks, threads, files and random sources only
+ * through this package. Whole clusters can therefore run in one deterministic thread under a
  * simulated environment.
  *
  * <h2>Rules</h2>

@@ -4,9 +4,9 @@ package io.cairn.spi.memory;
 /**
  * Tracks a number of bytes and how long they have been held, in constant time and space.
  *
- * <p>Time is divided into periods of {@link #FULL_WEIGHT_TICKS}. Only the bytes of the current and
- * the previous period keep their ages, because the weight of a byte stops growing with its age
- * after one period. Not thread-safe.
+ * <p>Time is divided into periods of {@link #FULL_WEIGHT_TICKS}. The weight of a byte stops growing
+ * after one period. Ages are therefore tracked only for bytes from the current and the previous
+ * period. This class is not thread-safe.
  */
 final class AgedBytes {
   /** The age at which a byte has its full weight. */

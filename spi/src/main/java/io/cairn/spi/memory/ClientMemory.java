@@ -22,14 +22,15 @@ import java.util.function.LongSupplier;
 /**
  * The limit on the memory that all client connections hold together, and the policy at that limit.
  *
- * <p>A plain limit would let the clients that reach it first lock all others out. The policy
+ * <p>With a plain limit, the first clients to fill the memory would lock all others out. The policy
  * therefore compares the <i>weight</i> of connections. The weight counts bytes by their age: a byte
  * weighs 1/64 when it is charged, and 1 after about a second. A connection whose requests complete
  * quickly is light even if it is busy. A connection with unfinished requests, unread responses or
  * many watchers is heavy.
  *
- * <p>A connection that holds at most 8 KiB, which is enough for a few small requests, is
- * <i>small</i>. It is never refused memory. It is evicted only if older small connections fill the
+ * <p>A connection is <i>small</i> if it holds at most 8 KiB, which is enough for a few small
+ * requests. A small connection is never refused memory. It is evicted only if older small
+ * connections fill the
  * limit.
  *
  * <table>
@@ -37,8 +38,8 @@ import java.util.function.LongSupplier;
  * <tr><th>memory in use</th><th>effect</th></tr>
  * <tr><td>above 7/8 of the capacity</td><td>heavy connections are refused more memory</td></tr>
  * <tr><td>above the capacity</td><td>the heaviest connections are evicted, down to 7/8</td></tr>
- * <tr><td>above 5/4 of the capacity</td><td>all but small connections are refused more memory,
- * until the evicted ones have released theirs</td></tr>
+ * <tr><td>above 5/4 of the capacity</td><td>only small connections get more memory, until the
+ * evicted connections have released their memory</td></tr>
  * </table>
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never.
@@ -56,8 +57,8 @@ public final class ClientMemory implements MetricSource {
   private final LongSupplier nanos;
   private final EventLog log;
 
-  // Any thread reads and writes the following counters. They are read one by one, so their sum may
-  // be off by concurrent changes.
+  // Any thread may read and write the following counters. They are not read atomically, so
+  // concurrent changes may make their sum inaccurate.
 
   /** The bytes reserved by accounts that are neither evicted nor closed. */
   private final AtomicLong staying = new AtomicLong();
@@ -78,7 +79,7 @@ public final class ClientMemory implements MetricSource {
   /** The open accounts. Guarded by its own lock. */
   private final Set<MemoryAccount> accounts = new LinkedHashSet<>();
 
-  // These are written rarely and read by every thread that settles a charge.
+  // The following fields are written rarely and read by every thread that settles a charge.
   private volatile long capacity;
   private volatile long reportedStep;
   private volatile LongConsumer listener = _ -> {};
@@ -121,9 +122,9 @@ public final class ClientMemory implements MetricSource {
   }
 
   /**
-   * Sets the listener that receives the bytes in use, rounded down, whenever that number has
-   * changed by a sixteenth of the capacity. It runs on any thread and must not block. A cache can
-   * use it to make room.
+   * Sets the listener for memory use. The listener receives the bytes in use, rounded down,
+   * whenever that number has changed by a sixteenth of the capacity. The listener runs on any
+   * thread and must not block. A cache can use these notifications to free memory.
    */
   public void onChange(LongConsumer usedBytes) {
     listener = usedBytes;
@@ -134,10 +135,10 @@ public final class ClientMemory implements MetricSource {
    * fixed memory does not use up the limit.
    *
    * @param client names the client in the log
-   * @param fixedBytes the memory of the connection while it is idle; it does not count toward the
+   * @param fixedBytes the memory of the idle connection; this memory does not count toward the
    *     connection's weight
-   * @param evict closes the connection, and then the account, without waiting for the client. It
-   *     runs at most once, on any thread, and must not block
+   * @param evict closes the connection, and then the account, without waiting for the client. This
+   * action runs at most once, on any thread, and must not block
    */
   public MemoryAccount open(String client, long fixedBytes, Runnable evict) {
     MemoryAccount account = new MemoryAccount(this, client, fixedBytes, evict);
@@ -150,9 +151,9 @@ public final class ClientMemory implements MetricSource {
   }
 
   /**
-   * Evicts up to {@code count} connections that have had no memory charged for {@code idleMillis},
-   * those that have been idle longest first. A transport calls it when it has reached its limit of
-   * connections.
+   * Evicts up to {@code count} idle connections, longest idle first. A connection is idle if no
+   * memory has been charged to it for {@code idleMillis}. A transport calls this method on reaching
+   * its connection limit.
    */
   public void evictIdle(int count, long idleMillis) {
     record Idle(MemoryAccount account, long nanos) {}
@@ -196,7 +197,8 @@ public final class ClientMemory implements MetricSource {
     return usedBytes() + bytes <= limit;
   }
 
-  /** Changes the reservation of an account. The caller calls {@link #settle} without a lock. */
+  /** Changes the reservation of an account. The caller must then call {@link #settle} while holding
+   * no lock. */
   void reserve(long change, boolean isDeparting) {
     (isDeparting ? departing : staying).addAndGet(change);
   }
@@ -229,7 +231,8 @@ public final class ClientMemory implements MetricSource {
 
   /** Applies the policy after reservations have changed. */
   void settle() {
-    // Other threads keep charging during an eviction, and leave the next eviction to this thread.
+    // Loop, because other threads keep charging memory during an eviction and leave the next
+    // eviction to this thread.
     boolean hasEvicted = true;
     while (hasEvicted && staying.get() > capacity && isEvicting.compareAndSet(false, true)) {
       try {
@@ -246,7 +249,7 @@ public final class ClientMemory implements MetricSource {
     }
   }
 
-  /** Returns whether it has evicted an account. */
+  /** Evicts the heaviest accounts, and returns whether any account was evicted. */
   private boolean evictHeaviest() {
     long now = nanos();
     List<EvictionChoice.Candidate> candidates = new ArrayList<>();

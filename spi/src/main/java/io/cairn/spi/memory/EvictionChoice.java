@@ -10,9 +10,9 @@ import java.util.List;
  *
  * <p>Weight alone is not enough. When a pause of the member delays all requests, one small request
  * outweighs the large buffers that a flood of requests has just filled. Yet closing the small
- * request's connection frees almost nothing. Small connections are therefore exempt, the oldest
- * first, as long as they fit into 13/16 of the capacity. The others are closed in the order of
- * their weight.
+ * request's connection frees almost nothing. Small connections are therefore exempt, up to a total
+ * of 13/16 of the capacity. The oldest are exempted first. All other connections are closed in
+ * order of decreasing weight.
  */
 final class EvictionChoice {
   /** The state of an account at one moment. */
@@ -22,8 +22,8 @@ final class EvictionChoice {
 
   /** The accounts to evict so that the remaining ones reserve at most {@code targetBytes}. */
   static List<MemoryAccount> of(List<Candidate> oldestFirst, long capacity, long targetBytes) {
-    // The exempt amount, 13/16 of the capacity, is more than the 3/4 that idle connections may use,
-    // and less than the eviction target.
+    // The exempt amount is 13/16 of the capacity. That is more than the 3/4 that idle connections
+    // may use, and less than the eviction target.
     long exemptBytesLeft = capacity / 16 * 13;
     long excess = -targetBytes;
     List<Candidate> exposed = new ArrayList<>();

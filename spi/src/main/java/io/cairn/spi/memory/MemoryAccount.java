@@ -44,7 +44,8 @@ public final class MemoryAccount implements AutoCloseable {
   private long lastChargeNanos;
   private boolean isClosed;
 
-  /** Written under the lock, and read without it before each write to the connection. */
+  /** This flag is written under the lock. It is read without the lock before each write to the
+   * connection. */
   private volatile boolean isEvicted;
 
   MemoryAccount(@Nullable ClientMemory memory, String client, long fixedBytes, Runnable evict) {
@@ -62,7 +63,8 @@ public final class MemoryAccount implements AutoCloseable {
 
   /**
    * Creates an empty charge for memory that may outlive the connection, such as a request that the
-   * store has accepted. It counts until it is closed, so its owner must close it on every path.
+   * store has accepted. The charge counts until it is closed, so the owner must close the charge on
+   * every code path.
    */
   public MemoryCharge newLastingCharge() {
     return new MemoryCharge(this, true);
@@ -104,7 +106,7 @@ public final class MemoryAccount implements AutoCloseable {
   /**
    * Sets {@code charge} to {@code bytes}, or changes it by {@code bytes} if {@code isRelative}.
    *
-   * @return false if {@code mayRefuse} and the growth is refused
+   * @return false if the increase is refused, which is possible only if {@code mayRefuse} is true
    */
   boolean adjust(MemoryCharge charge, long bytes, boolean isRelative, boolean mayRefuse) {
     if (memory == null) {
@@ -179,8 +181,8 @@ public final class MemoryAccount implements AutoCloseable {
   }
 
   /**
-   * The state from which the connections to evict are chosen; empty if the connection is closing
-   * already.
+   * Returns this account's state as an eviction candidate; empty if the connection is already
+   * closing.
    */
   synchronized Optional<EvictionChoice.Candidate> candidate(long nowNanos) {
     return isEvicted || isClosed

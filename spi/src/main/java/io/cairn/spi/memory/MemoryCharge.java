@@ -4,11 +4,12 @@ package io.cairn.spi.memory;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * The memory of one object that is kept for a client, as part of its {@link MemoryAccount}.
+ * The memory of one object that is kept for a client. The charge is part of the client's {@link
+ * MemoryAccount}.
  *
  * <p>Use {@link #tryAdd} or {@link #trySet} before allocating something that can be refused. Use
- * {@link #add} or {@link #set} for memory that is already allocated, and to release memory. These
- * two always succeed, and may cause the eviction of this or another connection.
+ * {@link #add} or {@link #set} for memory that is already allocated, and to release memory. The
+ * latter two methods always succeed, and may cause the eviction of this or another connection.
  *
  * <p>The age of a charge counts from the moment at which it was last empty.
  *
@@ -28,12 +29,12 @@ public final class MemoryCharge implements AutoCloseable {
     this.isLasting = isLasting;
   }
 
-  /** Adds {@code count} bytes, or returns false if the client may not have them. */
+  /** Adds {@code count} bytes, or returns false if the memory is refused. */
   public boolean tryAdd(long count) {
     return account.adjust(this, count, true, true);
   }
 
-  /** Sets the size to {@code count} bytes, or returns false if the client may not have them. */
+  /** Sets the size to {@code count} bytes, or returns false if the memory is refused. */
   public boolean trySet(long count) {
     return account.adjust(this, count, false, true);
   }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Accounts for the memory that clients make a member hold.
+ * Accounts for the memory that a member holds on behalf of clients.
  *
  * <p>A member has one {@link io.cairn.spi.memory.ClientMemory}. A transport opens a {@link
  * io.cairn.spi.memory.MemoryAccount} for each connection. Every component that keeps something for
- * that connection (a buffer, a stream, a request, a watcher) records its size in a {@link
+ * that connection (a buffer, a stream, a request, a watcher) records that object's size in a {@link
  * io.cairn.spi.memory.MemoryCharge}. This package only counts: it allocates nothing and knows no
  * protocol.
  */

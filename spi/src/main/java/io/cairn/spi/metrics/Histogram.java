@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts recorded values by range. Any thread may record, without a lock and without allocation.
+ * Counts recorded values in buckets. Any thread may record, without a lock and without allocation.
  */
 @ThreadSafe
 public final class Histogram {
@@ -31,8 +31,8 @@ public final class Histogram {
 
   private final LongAdder sum = new LongAdder();
 
-  // The consumer of recorded values. Publishers set it, and recording threads read it; values
-  // recorded earlier are only in {@code counts}.
+  // The consumer of recorded values. Publishers set this field, and recording threads read it.
+  // Values recorded before the field was set appear only in {@code counts}.
   private final AtomicReference<@Nullable DoubleConsumer> listener = new AtomicReference<>();
 
   private Histogram(double divisor, double[] bounds) {
@@ -49,7 +49,7 @@ public final class Histogram {
   /**
    * A histogram of times, recorded in nanoseconds and published in seconds.
    *
-   * @param first the first bound, in seconds; each further one is twice the one before
+   * @param first the first bound, in seconds; each further bound is twice the previous bound
    * @param count the number of bounds
    */
   public static Histogram ofSeconds(double first, int count) {
@@ -97,12 +97,13 @@ public final class Histogram {
     }
   }
 
-  /** The upper bounds of the ranges, inclusive; a last range without a bound follows. */
+  /** The inclusive upper bounds of the buckets. The last bucket is unbounded and is not listed. */
   public double[] bounds() {
     return bounds.clone();
   }
 
-  /** The number of values in each range; their sum is the total number. */
+  /** The number of values in each bucket. The counts are not cumulative: their sum is the total
+   * number of values. */
   public long[] counts() {
     long[] now = new long[counts.length];
     for (int i = 0; i < now.length; i++) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/** All sources of one server, in the order in which its parts were started. */
+/** All metric sources of one server, in the order in which the server's parts were started. */
 @ThreadSafe
 public final class MetricRegistry {
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();

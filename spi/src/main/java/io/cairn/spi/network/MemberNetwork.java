@@ -18,7 +18,8 @@ public interface MemberNetwork extends PeerNetwork {
    * Binds the peer addresses. {@link #ask} works from now on.
    *
    * @return the addresses bound, with the actual port where 0 was requested
-   * @throws IOException naming the address or the file that cannot be used; nothing is bound then
+   * @throws IOException if an address or a file cannot be used. The message names it, and no
+   * address stays bound
    */
   List<InetSocketAddress> bindSecured(List<ListenAddress> addresses) throws IOException;
 
@@ -30,13 +31,15 @@ public interface MemberNetwork extends PeerNetwork {
 
   /**
    * Responds to {@link #ask} with {@code description} until {@link #start}. Without this call, or
-   * if the network ignores it, such requests fail.
+   * if the network ignores this call, such requests fail.
    */
   default void describeUntilStart(Bytes description) {}
 
-  /** Accepts connections of other members and connects to them, with this identity. */
+  /** Starts accepting connections from other members and connecting to them. The arguments identify
+   * this member. */
   void start(long clusterId, long memberId, long incarnation, long boot);
 
-  /** Closes all connections and releases the addresses. The network may not have been started. */
+  /** Closes all connections and releases the addresses. This method may be called even if the
+   * network was never started. */
   void stop();
 }

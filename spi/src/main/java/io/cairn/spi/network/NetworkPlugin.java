@@ -18,7 +18,8 @@ public interface NetworkPlugin extends Plugin {
    * @param localAddress the source address of outgoing connections; null lets the system choose
    * @param requestBytesMax the largest request that this member accepts from a client
    * @param electionMillis the election timeout
-   * @param connectionsMax the number of incoming connections for which there are file descriptors
+   * @param connectionsMax the maximum number of incoming connections, given the available file
+   * descriptors
    */
   record Options(
       List<String> advertisedUrls,

@@ -51,8 +51,8 @@ public interface PeerNetwork {
     /**
      * Responds to one request; the stage may fail.
      *
-     * @param isCertifiedFor whether the caller has presented a verified peer certificate that is
-     *     valid for the host of a peer URL (N2)
+     * @param isCertifiedFor a predicate on peer URLs. It is true if the caller has presented a
+     * verified peer certificate that is valid for the URL's host (N2)
      */
     CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes request);
   }
@@ -61,16 +61,18 @@ public interface PeerNetwork {
   @OnLane("network")
   interface Watcher {
     /**
-     * A connection with {@code member} is established. Its messages come from this incarnation and
-     * restart count ({@code boot}). Called before the first message after each restart is
-     * delivered, and whenever messages to the member can be sent again. It may therefore be called
-     * several times with the same restart count.
+     * Reports that a connection with {@code member} is established. The member's messages come from
+     * the given incarnation and restart count ({@code boot}). After each restart of the member, the
+     * network calls this method before delivering the first message. The network also calls it
+     * whenever messages can be sent to the member again. Several calls may therefore have the same
+     * restart count.
      */
     void connected(long member, long incarnation, long boot);
 
     /**
-     * Messages to {@code member}, or the connection that carries them, were lost. Called once until
-     * messages can be sent again, not once per message.
+     * Reports that messages to {@code member} were lost, or that the connection was lost. The
+     * network calls this once per outage, not once per message. An outage lasts until messages can
+     * be sent again.
      */
     void lost(long member);
 
@@ -90,7 +92,7 @@ public interface PeerNetwork {
     OTHER_CLUSTER,
     /** A member other than the expected one listens at the address. */
     OTHER_MEMBER,
-    /** The {@link Gate} of the other member refused it. */
+    /** The other member's {@link Gate} refused the connection. */
     UNWELCOME,
     /** The handshake is malformed, or there is no common protocol version. */
     UNINTELLIGIBLE
@@ -104,7 +106,8 @@ public interface PeerNetwork {
   @FunctionalInterface
   interface Gate {
     /**
-     * The reason to refuse a peer, as a sentence for the logs of both members; null to accept it.
+     * Returns the reason to refuse a peer, or null to accept the peer. The reason is a sentence for
+     * the logs of both members.
      */
     @Nullable String refuses(long member, long incarnation, long boot);
 
@@ -124,13 +127,13 @@ public interface PeerNetwork {
 
   /**
    * Sets the peer URLs of a member, replacing earlier ones. Messages to unknown members are
-   * dropped, unless such a member connects and the gate accepts it. That member is then reached at
-   * the URLs that it advertises, because a lagging member must be able to follow a leader that has
-   * joined meanwhile.
+   * dropped, unless such a member connects and the gate accepts it. The network then uses the URLs
+   * that the unknown member advertises. This lets a lagging member follow a leader that has joined
+   * in the meantime.
    */
   void reach(long member, List<String> urls);
 
-  /** Closes the connections to a removed member, and refuses it from now on. */
+  /** Closes the connections to a removed member, and refuses that member from now on. */
   void forget(long member);
 
   /** How long the connection to another member has been up, or {@link #DISCONNECTED}. */
@@ -149,8 +152,8 @@ public interface PeerNetwork {
   void respond(Responder responder);
 
   /**
-   * Registers the observer of connections, which is called on a lane of the network, like a
-   * receiver. Register it before the first connection.
+   * Registers the observer of connections. Like a receiver, the observer is called on a lane of the
+   * network. Register the observer before the first connection.
    */
   void watch(Watcher watcher);
 
@@ -160,16 +163,16 @@ public interface PeerNetwork {
   void admit(Gate gate);
 
   /**
-   * Registers the history of the data directory, which this member presents to the {@link Gate} of
-   * every other member in its handshakes. The history is a few hundred bytes that stay the same
-   * while the process runs. Register it before any connection. If a network does not carry it,
-   * gates decide by incarnation and restart count.
+   * Registers the history of the data directory. In each handshake, this member presents the
+   * history to the other member's {@link Gate}. The history is a few hundred bytes that stay the
+   * same while the process runs. Call this method before the first connection. If a network does
+   * not transmit the history, gates decide by incarnation and restart count.
    */
   default void present(Supplier<Bytes> evidence) {}
 
   /**
-   * Registers the description of the cluster. Any client of a peer URL may read it, in particular a
-   * member that is about to join. Register it before the first request.
+   * Registers the description of the cluster. Any client of a peer URL may read the description, in
+   * particular a member that is about to join. Call this method before the first request.
    */
   void describe(Supplier<Bytes> description);
 
@@ -178,7 +181,7 @@ public interface PeerNetwork {
 
   /**
    * Registers the only responder for {@link #askToJoin}. Register it before the first request. A
-   * network that carries no such requests ignores it.
+   * network that does not support join requests ignores this call.
    */
   default void respondToJoins(JoinResponder responder) {}
 

@@ -9,7 +9,7 @@ import io.cairn.spi.store.StoreService;
 public interface Extension {
   /**
    * Starts the part once the store has recovered its state. The cluster may have no leader yet.
-   * This method must not wait for one.
+   * This method must not wait for a leader.
    */
   default void start(StoreService store) {}
 

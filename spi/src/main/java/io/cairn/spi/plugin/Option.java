@@ -77,7 +77,8 @@ public record Option(
     return new Option(name, type, defaultValue, help, true, ignoredBecause);
   }
 
-  /** This option without an effect. The server logs {@code reason} if the option is set. */
+  /** Returns a copy of this option that is accepted but has no effect. The server logs {@code
+   * reason} if the option is set. */
   public Option ignored(String reason) {
     return new Option(name, type, defaultValue, help, secret, reason);
   }

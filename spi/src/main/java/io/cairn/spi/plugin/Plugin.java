@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * A part of a server that a distribution lists, or that an operator adds as a jar (P1-P9).
  *
- * <p>A plugin implements the subinterface of its {@linkplain PluginDescriptor.Kind kind}, which
- * creates the part itself.
+ * <p>A plugin implements the subinterface of its {@linkplain PluginDescriptor.Kind kind}. That
+ * subinterface has the method that creates the actual part.
  */
 @ThreadSafe
 public interface Plugin {
@@ -21,16 +21,16 @@ public interface Plugin {
   }
 
   /**
-   * Checks the options before anything starts. The server calls this also for a plugin that is not
-   * chosen, so an option that is not set must not be an error here.
+   * Checks the options before anything starts. The server calls this even if the plugin is not
+   * selected, so the check must accept unset options.
    *
    * @throws IllegalArgumentException with a message for the operator that names the option
    */
   default void check(Settings settings) {}
 
   /**
-   * Whether this plugin is the default if a distribution has several of its kind and only one can
-   * run. A drop-in jar never changes the default.
+   * Whether this plugin is the default of its kind. This matters if a distribution has several
+   * plugins of a kind and only one can run. A drop-in jar never changes the default.
    */
   default boolean isPreferred() {
     return false;

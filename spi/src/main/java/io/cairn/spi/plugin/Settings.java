@@ -21,7 +21,8 @@ public interface Settings {
   /** Whether the operator has set this option. */
   boolean isGiven(String name);
 
-  /** Whether the values come from a configuration file, where etcd is more lenient. */
+  /** Whether the values come from a configuration file. etcd validates such values more leniently.
+   */
   boolean isFromFile();
 
   /** The value of an option of any type. */
@@ -58,8 +59,8 @@ public interface Settings {
   }
 
   /**
-   * The addresses on which to listen for a list of URLs. Two URLs that differ only in {@code http}
-   * and {@code https} are one address that accepts both.
+   * Returns the listen addresses for an option that is a list of URLs. Two URLs that differ only in
+   * {@code http} versus {@code https} yield one address that accepts both schemes.
    */
   List<ListenAddress> addresses(String name);
 

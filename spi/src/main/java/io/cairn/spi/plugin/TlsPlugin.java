@@ -7,6 +7,6 @@ import io.cairn.spi.tls.TlsProvider;
 /** A plugin of the kind {@code TLS}. A server has at most one. */
 @ThreadSafe
 public interface TlsPlugin extends Plugin {
-  /** Creates the provider, which reads no file yet. */
+  /** Creates the provider without reading any file. */
   TlsProvider create(PluginContext context);
 }

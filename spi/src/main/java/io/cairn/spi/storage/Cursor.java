@@ -6,11 +6,11 @@ import io.cairn.spi.store.Bytes;
 
 /**
  * Iterates over the entries of a table (S5). A new cursor is positioned before the first entry.
- * Belongs to one thread at a time; close it before its view.
+ * Only one thread at a time may use a cursor. Close the cursor before closing its view.
  */
 @OnLane("caller")
 public interface Cursor extends AutoCloseable {
-  /** Moves to the next entry; false at the end, and from then on. */
+  /** Moves to the next entry. Returns false at the end, and on every later call. */
   boolean next();
 
   /** The key of the current entry; stays valid after the cursor has moved on. */

@@ -6,9 +6,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether an engine is usable, failed or closed (S7, S11). It serializes the engine's
- * writes, and releases the engine's resources when the engine is closed and its last view is closed
- * too.
+ * Tracks whether an engine is usable, failed or closed (S7, S11). This class also serializes the
+ * engine's writes. It releases the engine's resources once the engine and all views are closed.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> {@link #write}, {@link #lock} and {@link #close} wait
  * for the current writer. <b>Failure.</b> {@link StorageException.Refused} once the engine has
@@ -35,7 +34,8 @@ public final class EngineLifecycle {
   }
 
   /**
-   * Runs a commit or a barrier under the write lock. If it throws, all later work is refused.
+   * Runs a commit or a barrier under the write lock. If the operation throws, all later work is
+   * refused.
    *
    * @param what the name of the operation, for the message of later refusals
    */
@@ -53,7 +53,7 @@ public final class EngineLifecycle {
     }
   }
 
-  /** Opens a view with a pin, which the view must {@link #unpin} when it is closed. */
+  /** Takes a pin and opens a view. Closing the view must call {@link #unpin}. */
   public <E extends Exception> StorageView view(ViewOpener<E> opener) throws E {
     pin();
     StorageView view = null;

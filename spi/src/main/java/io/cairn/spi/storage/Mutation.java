@@ -8,7 +8,7 @@ public sealed interface Mutation {
   /** The table that changes. */
   Table table();
 
-  /** Sets the value of a key, whether or not it had one. */
+  /** Sets the value of a key, replacing any existing value. */
   record Put(Table table, Bytes key, Bytes value) implements Mutation {}
 
   /** Removes a key; nothing happens if it is not there. */
@@ -16,7 +16,7 @@ public sealed interface Mutation {
 
   /**
    * Removes every key from {@code from} (inclusive) to {@code to} (exclusive). An empty {@code to}
-   * means to the end.
+   * means that there is no upper bound.
    */
   record DeleteRange(Table table, Bytes from, Bytes to) implements Mutation {}
 }

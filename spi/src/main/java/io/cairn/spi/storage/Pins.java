@@ -6,12 +6,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A reference count for a native object: the last user releases it. Using a freed native object
+ * A reference count for a native object: the last user frees the object. Using a freed native
+ * object
  * would crash the process instead of throwing. Backends need this class for two reasons. Views
  * remain usable after their engine has failed (S7). Also, the process must not crash if a caller
  * violates S11 by closing the engine before its views.
  *
- * <p>The owner holds the first reference, called a pin, and releases it when it closes. An engine's
+ * <p>The owner holds the first reference, called a pin, and releases that pin on close. An engine's
  * database is usually pinned by its views, and a view's snapshot by the view's reads and cursors.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never, except in the release action.

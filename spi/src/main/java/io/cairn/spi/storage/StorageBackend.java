@@ -10,7 +10,7 @@ import io.cairn.spi.plugin.PluginDescriptor;
  * Opens storage engines of one kind. A backend is found by {@link java.util.ServiceLoader} or bound
  * at compile time. Its constructor does nothing; in particular, it loads no native library.
  *
- * <p><b>Threads.</b> Any, also for several engines in different directories at once.
+ * <p><b>Threads.</b> Any. Engines in different directories may be opened concurrently.
  * <b>Blocking.</b> {@link #open} blocks until the engine is ready. <b>Failure.</b> {@link
  * StorageException} and nothing else.
  */
@@ -31,7 +31,7 @@ public interface StorageBackend extends Plugin {
   /**
    * Opens the engine in {@link StorageOptions#directory}, creating what is missing.
    *
-   * @throws StorageException if that fails; nothing stays open then
+   * @throws StorageException if the engine cannot be opened. In that case nothing is left open
    */
   StorageEngine open(StorageOptions options);
 }

@@ -25,8 +25,8 @@ public interface StorageEngine extends AutoCloseable {
   StorageView view();
 
   /**
-   * Applies all of {@code batch}, in order, or none of it (S3). A crash may lose the batch until
-   * the next barrier (S4).
+   * Applies all of {@code batch}, in order, or none of it (S3). Until the next barrier, a crash may
+   * lose the batch (S4).
    */
   void commit(List<Mutation> batch);
 
@@ -37,7 +37,7 @@ public interface StorageEngine extends AutoCloseable {
   StorageSize size();
 
   /**
-   * Returns unused space to the file system, as far as the engine can do that while it serves
+   * Returns unused space to the file system, as far as the engine can do so online
    * (S10). The call blocks until it is done, which may take a long time.
    */
   void reclaim();

@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * A stable view of an engine (S2).
  *
- * <p><b>Threads.</b> Any number at once, also for opening cursors. <b>Blocking.</b> May block on
+ * <p><b>Threads.</b> Any number of threads may read and open cursors concurrently. <b>Blocking.</b>
+ * May block on
  * I/O. <b>Failure.</b> {@link StorageException}; for a closed view {@link
  * StorageException.Refused}.
  */
@@ -33,7 +34,7 @@ public interface StorageView extends AutoCloseable {
 
   /**
    * A cursor over the keys from {@code from} (inclusive) to {@code to} (exclusive) in order (S5).
-   * An empty {@code to} means to the end.
+   * An empty {@code to} means that there is no upper bound.
    */
   Cursor scan(Table table, Bytes from, Bytes to);
 

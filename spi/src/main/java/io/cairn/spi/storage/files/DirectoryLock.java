@@ -20,15 +20,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives one owner the exclusive use of a directory (S9). The lock excludes other processes and
  * other owners in this process, whichever path they use for the directory. Storage engines and
- * members use it.
+ * members use this class.
  *
- * <p>The locked file also remembers whether the engine's creation was completed, so that a lost
- * data file is not mistaken for the empty directory of a new engine.
+ * <p>The locked file also records whether the engine's creation was completed. A directory that has
+ * lost its data file is therefore not mistaken for the empty directory of a new engine.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> May block on I/O, but never waits for the lock.
- * <b>Ownership.</b> The caller closes it, after closing everything else that the engine has open.
+ * <b>Ownership.</b> The caller closes the lock after closing everything else that the engine has
+ * open.
  * <b>Failure.</b> {@link StorageException}, or {@link IOException} where only the caller can
- * interpret it.
+ * interpret the error.
  */
 @ThreadSafe
 public final class DirectoryLock implements AutoCloseable {
@@ -41,7 +42,8 @@ public final class DirectoryLock implements AutoCloseable {
   private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
   /**
-   * The prefix of the system properties that record locked directories; the path follows it.
+   * The prefix of the system properties that record locked directories. A property's name is this
+   * prefix followed by the path.
    * Properties are used because they are shared across class loaders, unlike the set above.
    */
   private static final String PROPERTY = "io.cairn.locked:";
@@ -57,7 +59,7 @@ public final class DirectoryLock implements AutoCloseable {
   /**
    * Locks an existing directory for one owner.
    *
-   * @throws StorageException.InUse if another owner has it
+   * @throws StorageException.InUse if another owner holds the lock
    * @throws StorageException.Failed if the directory or its file {@code LOCK} cannot be used
    */
   public static DirectoryLock acquire(Path directory) {
@@ -101,7 +103,7 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Remembers, durably, that the engine's files are complete.
+   * Durably records that the engine's files are complete.
    *
    * @param engine the engine's name, for operators who read the file
    */

@@ -15,15 +15,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * Finds a backend's native library: installed on {@code java.library.path}, or unpacked once from a
- * jar into a directory of the member. The backend loads it.
+ * Finds a backend's native library. The library is either installed on {@code java.library.path},
+ * or unpacked once from a jar into a directory of the member. The backend itself loads the library.
  *
  * <p><b>Threads.</b> Any, and any number of processes. <b>Blocking.</b> May block on I/O.
  */
 public final class NativeLibrary {
   private NativeLibrary() {}
 
-  /** The file of that name in the first directory of {@code java.library.path} that has one. */
+  /** Searches the directories of {@code java.library.path} in order, and returns the first file
+   * with this name. */
   public static Optional<Path> findInstalled(String name) {
     for (String directory :
         System.getProperty("java.library.path", "").split(File.pathSeparator, -1)) {
@@ -39,7 +40,7 @@ public final class NativeLibrary {
    *
    * @param packed the library, usually in a jar
    * @param natives the directory for all native libraries, created if it does not exist
-   * @param product the prefix of the directories of this library's releases
+   * @param product the name prefix of each release's directory
    * @param name the name of the file
    * @return the file, complete and durable
    * @throws IOException naming the file that cannot be read or written

@@ -4,9 +4,10 @@
  * native libraries.
  *
  * <p>This package is optional; it is not part of a backend's contract. It is in the SPI because
- * backends share nothing else, and because all of them, from any class loader, must share the lock
- * within the process. It is the only package of the SPI that touches files, and it must never know
- * what an engine keeps in them.
+ * backends share no other module. Also, all backends in a process must share the lock, whichever
+ * class loader they come from. This is the only package of the SPI that touches files, and it must
+ * never know
+ * what an engine keeps in those files.
  *
  * <p>Start reading at {@link io.cairn.spi.storage.files.DirectoryLock}.
  */
