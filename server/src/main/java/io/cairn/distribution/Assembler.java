@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Reads the options of a member, and builds the member for them.
+ * Reads the options of a member, and builds the member from those options.
  *
  * @param plugins returns the plugins whose options are accepted, given the directory of drop-ins
  */
@@ -24,8 +24,9 @@ record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assemb
   }
 
   /**
-   * Creates an assembler that accepts the options of the plugins on the class path. It is for
-   * components that provide the server, whose own plugins are known only after the options have
+   * Creates an assembler that accepts the options of the plugins on the class path. Use it for a
+   * component that provides the server itself. Such a component's own plugins are known only after
+   * the options have
    * been read.
    */
   static Assembler of(Main.Assembly assembly) {

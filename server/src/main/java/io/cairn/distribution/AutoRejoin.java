@@ -29,10 +29,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's part of {@code --auto-rejoin}. A start that finds the log lost is stopped, and the
+ * The server's part of {@code --auto-rejoin}. If a start finds that the log is lost, the start is
+ * aborted, and the
  * next {@link Server} of the process is told of the loss. That server obtains a new id from the
- * cluster. Only then does it set the old files aside. The loss is not stored: a new process finds
- * it again, unless an operator has restored the files.
+ * cluster. Only then does it set the old files aside. The loss is not stored: a new process detects
+ * the loss again, unless an operator has restored the files.
  */
 @Singleton
 final class AutoRejoin {
@@ -79,7 +80,8 @@ final class AutoRejoin {
     return config.values().isTrue("learner-serves-reads") ? JoinMode.LEARNER : JoinMode.VOTER;
   }
 
-  /** Makes this start replace the member, because an earlier start found that its log is lost. */
+  /** Makes this start replace the member, because an earlier start found that the member's log is
+   * lost. */
   void replaceMember(StartException why) {
     loss = why;
   }
@@ -102,9 +104,10 @@ final class AutoRejoin {
   }
 
   /**
-   * Obtains a new id for a member that has lost its log. This blocks until the cluster admits it.
+   * Obtains a new id for a member that has lost its log. This blocks until the cluster admits the
+   * member.
    *
-   * @param former the identity in the directory, if it can be read
+   * @param former the identity stored in the directory, if that identity is readable
    */
   Bootstrap.Outcome rejoin(
       Bootstrap bootstrap,
@@ -208,7 +211,7 @@ final class AutoRejoin {
     }
   }
 
-  /** Warns about options with which this member could not rejoin. */
+  /** Warns about options that would prevent this member from rejoining. */
   void warnAboutOptions(Bootstrap bootstrap, List<Member> members) {
     if (isEnabled() && !bootstrap.peerUrls().stream().allMatch(url -> url.startsWith("https:"))) {
       log.warn(

@@ -57,8 +57,8 @@ final class AutoRepair {
   private final EventLog log;
   private final EngineRebuild rebuild;
 
-  // Written by the start, read by a lane that fails. The source tells whether another copy of the
-  // data may exist. It is null if the member does not rebuild its engine.
+  // Tells whether another copy of the data may exist; null if the member does not rebuild its
+  // engine. Written during startup, and read by a lane that fails.
   private volatile @Nullable Source source;
 
   // Used only by the thread that starts the member.
@@ -153,8 +153,8 @@ final class AutoRepair {
   }
 
   /**
-   * Returns true if this or an earlier failure is damage of the engine, which the next start
-   * repairs.
+   * Returns true if the next start will rebuild the engine, because this or an earlier failure was
+   * caused by engine damage.
    */
   synchronized boolean repairsAtNextStart(Throwable failure) {
     isRequested = isRequested || request(failure);

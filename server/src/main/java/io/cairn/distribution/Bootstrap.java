@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the ids of a member that has no data directory yet. The ids of a founder of a new
- * cluster follow from the founders' addresses; a member that joins asks the running cluster.
+ * Determines the ids of a member that has no data directory yet. A founder of a new cluster derives
+ * its ids from the founders' addresses. A joining member asks the running cluster.
  *
  * <p>Error messages use etcd's wording where etcd has an equivalent.
  */

@@ -64,7 +64,8 @@ final class BoundParts {
     this.tls = tls;
   }
 
-  /** The listed plugins, and a plugin for each bound part that none of them creates. */
+  /** Returns the listed plugins, plus one plugin for each bound part that no listed plugin creates.
+   */
   Plugins plugins() {
     // Remove duplicates, because HttpModule and HttpApiModule list the same plugin.
     Map<String, Plugin> distinct = new TreeMap<>();

@@ -86,7 +86,8 @@ final class ClientService {
   }
 
   /**
-   * Creates the transports, and binds the addresses of those that can serve probes and metrics
+   * Creates the transports, and binds the addresses of the transports that can serve probes and
+   * metrics
    * without a store. Registers the listeners in {@code started}.
    */
   void listen(int connectionsMax, StartedParts started) throws StartException {

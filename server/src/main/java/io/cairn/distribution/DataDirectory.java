@@ -79,7 +79,8 @@ final class DataDirectory implements AutoCloseable {
    * @param founding determines the member's ids if the directory has no identity yet
    * @param backend the name of the storage backend
    * @param durable whether the storage backend keeps its data across restarts
-   * @param context is passed to an engine with a shared log, which knows the cluster's id
+   * @param context the context for a consensus engine with a shared log; such an engine knows the
+   * cluster's id
    * @throws StartException naming the directory and what is wrong with it
    */
   void open(
@@ -95,7 +96,8 @@ final class DataDirectory implements AutoCloseable {
       disk.createDirectories("");
       MemberDirectory directory = directory();
       LogDirectory logDirectory = new LogDirectory(config.dataDir(), disk);
-      // Check before locking, which would leave a file in a directory that is not Cairn's.
+      // Check the directory before locking it. Otherwise a lock file could be left in a directory
+      // that is not Cairn's.
       var _ = read(directory);
       disk.createDirectories(MemberDirectory.MEMBER);
       lock = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
@@ -163,7 +165,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Reads the identity. A member that is being replaced may have lost it. */
+  /** Reads the member's identity. A lost identity is tolerated if the member is being replaced. */
   private Optional<MemberIdentity> read(MemberDirectory directory) throws IOException {
     try {
       return directory.read();
@@ -202,7 +204,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Lets a member that was removed from a cluster with a shared log join again at its next start.
+   * Records that the member was removed from a cluster with a shared log, so that the member can
+   * join again at its next start.
    */
   void recordRemoval() throws IOException {
     marks().recordRemoval();
@@ -264,9 +267,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Whether the remaining files of a member whose backend is not durable can be removed. That
-   * member's log would restore only a part of the state, or nothing after log compaction. If the
-   * member has peers, its log is kept, because it holds votes and acknowledged entries.
+   * Whether the member's remaining files can be removed, given that its backend is not durable. The
+   * log would restore only a part of the state, or nothing after log compaction. A member with
+   * peers must still keep its log, because the log holds votes and acknowledged entries.
    */
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
       throws IOException {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * <p>A distribution names its implementation in {@code
  * META-INF/services/io.cairn.distribution.Distribution}. The server, {@code cairnutl} and {@link
- * EmbeddedServer} then use it.
+ * EmbeddedServer} then use that implementation.
  */
 @FunctionalInterface
 public interface Distribution {

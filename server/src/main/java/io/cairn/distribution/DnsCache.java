@@ -4,7 +4,8 @@ package io.cairn.distribution;
 import java.security.Security;
 
 /**
- * Controls the JVM's DNS cache. By default it keeps an address for 30 seconds and a failed lookup
+ * Controls the JVM's DNS cache. By default the cache keeps an address for 30 seconds and a failed
+ * lookup
  * for ten. A member whose name resolves to a new address, as a pod's name does, would still be
  * dialed at the old address. System resolvers respect the TTL of the record.
  *

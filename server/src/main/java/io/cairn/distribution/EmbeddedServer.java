@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * the packaged one, with the same options; environment variables are ignored. It changes no setting
  * of the JVM.
  *
- * <p>Several may run in one JVM, each in its own data directory. A fatal error of the server, such
+ * <p>Several servers may run in one JVM, each in its own data directory. A fatal error of the
+ * server, such
  * as a failed disk sync, terminates this JVM.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, but only one thread may call {@link
@@ -54,9 +55,10 @@ public final class EmbeddedServer implements AutoCloseable {
    * Starts the {@linkplain Distribution#installed installed} distribution and returns when it is
    * ready.
    *
-   * @param options as on the command line of the server; without addresses, the server listens on
+   * @param options the server's command-line options; if they name no addresses, the server listens
+   * on
    *     free ports of 127.0.0.1
-   * @throws StartException if it cannot start; nothing is left running then
+   * @throws StartException if the server cannot start; nothing is left running then
    * @throws io.cairn.distribution.config.ConfigException if the options are invalid
    */
   public static EmbeddedServer start(String... options) throws StartException {
@@ -151,7 +153,7 @@ public final class EmbeddedServer implements AutoCloseable {
    * Calls {@code listener} for each change of {@code keys} from now on, once and in order, on a
    * dedicated thread. {@link CairnClient#watch} also offers past revisions and previous values.
    *
-   * @return a handle that cancels the watch when it is closed; closing the server also cancels it
+   * @return a handle for the watch; closing the handle or the server cancels the watch
    */
   public KeyWatch watch(KeyRange keys, Consumer<KeyWatch.Change> listener) {
     KeyWatch watch = new KeyWatch(store().watch(), keys, listener);

@@ -5,8 +5,9 @@ import io.cairn.environment.ProcessLimits;
 import io.cairn.spi.storage.StorageOptions;
 
 /**
- * Divides the file descriptors of the process. A member without a free descriptor cannot write its
- * files and exits, so clients get only the descriptors that the rest of the server never needs.
+ * Divides the file descriptors of the process among their uses. A member that runs out of
+ * descriptors exits, because it cannot write its files. So clients get only the descriptors that
+ * the rest of the server never needs.
  *
  * @param clients how many connections clients may have
  * @param peers how many connections other members may open to this member

@@ -12,7 +12,8 @@ import io.cairn.spi.plugin.PluginDescriptor;
 /**
  * The former name of {@code io.cairn.apihttp.HttpApiModule}, which new distributions list instead.
  *
- * <p>It is not annotated as deprecated, because a distribution whose compiler refuses warnings must
+ * <p>It is not annotated as deprecated, because a distribution that treats compiler warnings as
+ * errors must
  * still build.
  */
 @Module

@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds addresses that an operator has changed without effect: {@code --initial-cluster} and {@code
+ * Warns about address changes that have no effect. The options {@code --initial-cluster} and {@code
  * --initial-advertise-peer-urls} apply only to the first start of a member.
  */
 final class IgnoredFlagsWarning {
-  /** The default when the options are omitted, which is allowed. */
+  /** The default peer URL. It causes no warning, because the options may be omitted. */
   private static final String DEFAULT_URL = "http://localhost:2380";
 
   private IgnoredFlagsWarning() {}

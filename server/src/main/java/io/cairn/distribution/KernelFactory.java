@@ -32,7 +32,7 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Opens the storage engine, and the kernel on it with the state that it has stored. */
+/** Opens the storage engine, and creates the kernel from the state stored in that engine. */
 final class KernelFactory {
   private static final String NATIVES = "natives";
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The listener runs on a dedicated thread and may block: the store keeps only revision numbers
  * for a slow listener, not values. If a compaction removes events that a slow listener has not
- * received yet, or if the listener throws, the watch ends. {@link #ended} then reports the cause,
- * and so does the thread's uncaught exception handler, which prints it by default.
+ * received yet, or if the listener throws, the watch ends. {@link #ended} then reports the cause.
+ * The cause is also passed to the thread's uncaught exception handler, which prints it by default.
  */
 public final class KeyWatch implements AutoCloseable {
   /**
@@ -42,7 +42,8 @@ public final class KeyWatch implements AutoCloseable {
   private final Semaphore wakes = new Semaphore(0);
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Thread thread;
-  // Written by the closing thread, which then joins the watch thread that reads it.
+  // Written by the closing thread and read by the watch thread. The closing thread then joins the
+  // watch thread.
   private volatile boolean closed;
 
   /** Returns when the watch is established, so that it sees all later changes. */
@@ -67,7 +68,8 @@ public final class KeyWatch implements AutoCloseable {
     return ended.isDone();
   }
 
-  /** Cancels the watch and waits for the listener to return, unless the listener is the caller. */
+  /** Cancels the watch and waits for the listener to return. A call from the listener itself does
+   * not wait. */
   @Override
   public void close() {
     closed = true;

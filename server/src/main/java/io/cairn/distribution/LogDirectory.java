@@ -12,8 +12,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The directory of the member's log. With {@code --wal-dir} the operator chooses it, for example on
- * a dedicated disk, and {@code member/wal} is a symbolic link to it. Every reader finds the log
+ * The directory of the member's log. With {@code --wal-dir} the operator chooses the directory, for
+ * example on
+ * a dedicated disk, and {@code member/wal} is a symbolic link to that directory. Every reader finds
+ * the log
  * through the link, even a server that is later started without the option.
  */
 final class LogDirectory {
@@ -26,7 +28,7 @@ final class LogDirectory {
   }
 
   /**
-   * Creates the link for a new member, or checks it for an existing one.
+   * Creates the link for a new member, or checks the link of an existing member.
    *
    * @param wanted the directory that the operator has named, if any
    * @throws StartException if the log is elsewhere, or its directory is gone or in use
@@ -108,7 +110,8 @@ final class LogDirectory {
   }
 
   /**
-   * Removes the log of a member that starts from scratch, and the link to it. Other files in an
+   * Removes the log of a member that starts from scratch, and the link to that log. Other files in
+   * an
    * operator's directory are kept.
    *
    * @param isOfLog whether a file of that name belongs to the log

@@ -52,8 +52,9 @@ public final class Main {
   }
 
   /**
-   * Runs the server that a Dagger component provides. Prefer {@link #run(List, Distribution)}: here
-   * only plugins that are listed in {@code META-INF/services} on the class path can have options.
+   * Runs the server that a Dagger component provides. Prefer {@link #run(List, Distribution)}: with
+   * this overload, a plugin can have options only if it is listed in {@code META-INF/services} on
+   * the class path.
    */
   public static void run(List<String> arguments, Assembly assembly) {
     run(arguments, Assembler.of(assembly));

@@ -62,8 +62,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the parts of one member from its plugins, each when it is first needed, and publishes
- * their metrics and health checks. Only the thread that starts the member may call it.
+ * Creates the parts of one member lazily from its plugins, and publishes the parts' metrics and
+ * health checks. Only the thread that starts the member may use this class.
  *
  * <p>Methods throw {@link PluginException} if a plugin is missing or fails.
  */
@@ -295,7 +295,7 @@ final class MemberParts implements PluginContext {
     }
   }
 
-  /** Logs which plugins run. The others are not chosen, or their options do not enable them. */
+  /** Logs which plugins are running, and which were not chosen or not enabled by their options. */
   void logRunning() {
     List<PluginRegistry.Entry> running = registry.running();
     Map<Boolean, List<String>> names =

@@ -44,11 +44,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member from start to stop.
+ * Manages the life cycle of one member.
  *
  * <p>A start first binds all addresses, so that probes and metrics respond. It then starts the
  * parts in this order: directory, engine, recovery, consensus, other members, clients. The started
- * parts are stopped in reverse order, also when a later step fails. A leader transfers leadership
+ * parts are stopped in reverse order, both at shutdown and when a later step of the start fails. A
+ * leader transfers leadership
  * before it disconnects its clients.
  */
 public final class Server {
@@ -120,7 +121,7 @@ public final class Server {
    * Starts the server and returns when it serves clients, which requires a quorum. Returns early if
    * {@code stopRequested} completes first.
    *
-   * @return the addresses bound for clients; none if it was stopped early
+   * @return the addresses bound for clients; empty if the server was stopped early
    * @throws StartException if the start fails; the log has the reason, and nothing is left running
    */
   public List<InetSocketAddress> start(CompletableFuture<?> stopRequested) throws StartException {
@@ -174,7 +175,8 @@ public final class Server {
             && !(parts.chosen(Choice.CONSENSUS).plugin() instanceof SharedLogPlugin));
   }
 
-  /** Passes on what the failed start of the previous server has found. Call it before the start. */
+  /** Tells this server why the previous server failed to start. Call it before starting this
+   * server. */
   void continueAfter(StartException failure) {
     if (failure.isLogLost()) {
       rejoin.replaceMember(failure);
@@ -187,9 +189,9 @@ public final class Server {
   }
 
   /**
-   * The store that is served, once {@link #start} has returned addresses.
+   * Returns the served store. It is available once {@link #start} has returned addresses.
    *
-   * @throws IllegalStateException before that
+   * @throws IllegalStateException if the store is not available yet
    */
   public StoreService store() {
     Kernel kernel = opened;
@@ -323,7 +325,8 @@ public final class Server {
     return bound;
   }
 
-  /** Starts a member whose cluster is configured, and changed only by an operator. */
+  /** Starts a member of a cluster whose membership comes from the configuration and is changed only
+   * by an operator. */
   private CompletionStage<Void> resume(Kernel kernel) {
     IgnoredFlagsWarning.warn(
         config.name(),

@@ -33,7 +33,8 @@ public final class StartException extends Exception {
             || (cause instanceof ConsensusException failure && failure.isLogLost());
   }
 
-  /** The member lacks votes or entries on which others may rely, so it cannot keep its id. */
+  /** Returns the error for a member that has lost votes or entries. Other members may rely on
+   * those, so the member cannot keep its id. */
   static StartException logLost(String message) {
     StartException failure = new StartException(message);
     failure.isLogLost = true;
@@ -52,7 +53,8 @@ public final class StartException extends Exception {
     return isLogLost;
   }
 
-  /** Uses etcd's wording where there is one, because scripts match it. */
+  /** Returns the error for an address that cannot be bound. It uses etcd's wording where possible,
+   * because scripts match on that wording. */
   static StartException cannotListen(String option, IOException failure) {
     if (!String.valueOf(failure.getMessage()).startsWith("listen ")) {
       return new StartException(

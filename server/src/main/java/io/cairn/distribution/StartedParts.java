@@ -38,8 +38,8 @@ final class StartedParts {
 
   /**
    * Stops all parts in reverse order, and returns how long each took. An interrupt is deferred
-   * until the end: a part that did not wait for its threads would free resources that they still
-   * use.
+   * until the end. Otherwise a part could stop waiting for its threads, and free resources that the
+   * threads still use.
    */
   List<String> stop() {
     boolean interrupted = Thread.interrupted();

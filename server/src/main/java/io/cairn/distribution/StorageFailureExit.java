@@ -78,14 +78,16 @@ final class StorageFailureExit implements ProcessExit {
     if (first != null) {
       first.run();
     }
-    // Another lane may have reported the damage that caused this failure in the meantime.
+    // Check again, because another lane may since have reported the damage that caused this
+    // failure.
     if (repairsAtNextStart.test(failure)) {
       restartIfAllowed("restarting the process to rebuild the storage engine");
     }
     throw halt.fail(message, cause);
   }
 
-  /** Replaces the process with a new one. Returns only if that is not allowed, or fails. */
+  /** Replaces the process with a new process. Returns only if the restart is not allowed or fails.
+   */
   void restartIfAllowed(String message) {
     if (!mayRestart.getAsBoolean()) {
       return;

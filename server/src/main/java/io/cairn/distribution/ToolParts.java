@@ -60,8 +60,8 @@ final class ToolParts implements BackendSource {
                       installed.all().stream()
                           .filter(plugin -> !UNUSED.contains(plugin.kind()))
                           .flatMap(plugin -> plugin.options().stream()))
-                  // A flag overrides its environment variable here, whereas the server refuses to
-                  // have both set.
+                  // A flag overrides its environment variable here, whereas the server reports an
+                  // error if both are set.
                   .filter(option ->
                       flags.stream().noneMatch(flag -> flag.startsWith("--" + option.name() + "=")))
                   .map(Option::variable)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One member: its start, its stop and its embedding.
+ * Starts, stops and embeds one member.
  *
  * <p>This package must not name a plugin. Start reading at {@link io.cairn.distribution.Main}, then
  * {@link io.cairn.distribution.Server}. A {@link io.cairn.distribution.Distribution} lists the

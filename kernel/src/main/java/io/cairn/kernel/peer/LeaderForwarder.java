@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Executes requests that only the leader can serve: on this member if it leads, otherwise by a
- * request to the leader. It retries until the request timeout while there is no leader or no
- * response, so the requests must be idempotent.
+ * Executes requests that only the leader can serve. A request runs locally if this member is the
+ * leader, and is forwarded to the leader otherwise. If there is no leader or no response, the
+ * request is retried until it times out. Requests must therefore be idempotent.
  */
 @ThreadSafe
 public final class LeaderForwarder {
@@ -60,10 +60,10 @@ public final class LeaderForwarder {
   private volatile boolean stopped;
 
   /**
-   * Executes requests.
+   * Creates a forwarder.
    *
-   * @param leads whether this member is ready to execute them
-   * @param lane repeats attempts
+   * @param leads whether this member is ready to execute requests as the leader
+   * @param lane the lane that runs retries
    */
   public LeaderForwarder(
       ServiceContext context, BooleanSupplier leads, PeerCalls calls, Lane lane) {
@@ -74,8 +74,8 @@ public final class LeaderForwarder {
     this.time = context.time();
     KernelOptions options = context.options();
     this.timeoutNanos = options.requestTimeoutMillis() * NANOS_PER_MILLI;
-    // An attempt has its own timeout, so that there is time to ask the next leader if this one
-    // hangs. The timeout includes one second for a leader to apply its committed entries.
+    // An attempt has its own timeout, so that there is time to ask the next leader if the current
+    // leader hangs. The timeout includes one second for a leader to apply its committed entries.
     this.attemptNanos = (2L * options.electionMillis() + 1000) * NANOS_PER_MILLI;
   }
 

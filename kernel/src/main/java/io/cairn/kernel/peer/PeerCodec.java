@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The encoding of requests and responses between kernels: a byte for the version, a byte for the
- * kind, then the fields in order, numbers as eight bytes, big endian.
+ * The encoding of requests and responses between kernels. A message has a version byte, a kind
+ * byte, and then the fields in order. Numbers take eight bytes, big endian.
  *
  * <p>A member fails a request of an unknown version or kind, and the sender tries again until
- * another member leads or the request times out. So a release may add kinds, but must not send them
- * until all members have been updated, unless it can do without the response.
+ * another member leads or the request times out. A release may therefore add kinds. If the sender
+ * depends on the response, it may send a new kind only after all members have been upgraded.
  */
 final class PeerCodec {
   private static final byte VERSION = 1;

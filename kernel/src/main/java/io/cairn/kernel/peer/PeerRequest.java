@@ -25,14 +25,14 @@ public sealed interface PeerRequest {
   /** Asks whether the member knows of no damage in its storage engine. */
   record Soundness() implements PeerRequest {}
 
-  /** Tells the member that a majority has different data than the member at {@code revision}. */
+  /** Tells the receiver that its data at {@code revision} differs from the data of a majority. */
   record Contradicted(long revision) implements PeerRequest {}
 
   /** Requests the limits on what the member keeps in memory. */
   record MemoryLimits() implements PeerRequest {}
 
   /**
-   * Tells the leader that the command with {@code requestId}, which is in flight, belongs to a
+   * Tells the leader that the in-flight command with {@code requestId} belongs to a
    * traced request.
    *
    * @param context the trace

@@ -8,16 +8,16 @@ import java.util.List;
 /** The response of a kernel to a {@link PeerRequest}. */
 public sealed interface PeerResponse {
   /**
-   * The lease lasts for this long from now on.
+   * The response to a lease keep-alive.
    *
-   * @param ttlSeconds 0 if the lease does not exist
+   * @param ttlSeconds the time until the lease expires; 0 if the lease does not exist
    */
   record KeptAlive(long ttlSeconds) implements PeerResponse {}
 
   /**
    * The remaining time of a lease.
    *
-   * @param ttlSeconds -1 if the lease does not exist
+   * @param ttlSeconds the time until the lease expires; -1 if the lease does not exist
    */
   record TimeToLive(long ttlSeconds, long grantedTtlSeconds, List<Bytes> keys)
       implements PeerResponse {
@@ -30,12 +30,12 @@ public sealed interface PeerResponse {
   /**
    * The learner is a voter now.
    *
-   * @param index the entry that made it a voter
+   * @param index the index of the entry that promoted the learner
    */
   record Promoted(long index) implements PeerResponse {}
 
   /**
-   * The hash of a history.
+   * The hash of the history that a compaction has freed.
    *
    * @param compactRevision the compact revision before that compaction
    */

@@ -17,9 +17,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * Propagates the traces of requests to the leader.
  *
- * <p>A command cannot carry a trace, because its content must not depend on tracing. So the member
- * that proposes it sends the trace to the leader in a separate note, under the command's request
- * id. The leader's span ends when it applies a command with this id. The note may be lost; then the
+ * <p>A command cannot carry a trace, because the command's content must not depend on tracing. So
+ * the proposing member sends the trace to the leader in a separate note, under the command's
+ * request
+ * id. The leader's span ends when the leader applies a command with this id. The note may be lost;
+ * then the
  * trace lacks the leader's span.
  */
 @ThreadSafe
@@ -52,7 +54,7 @@ public final class ProposalTraces implements ProposalObserver {
   // Owned by the apply lane.
   private int appliedCount;
 
-  /** Sends notes to the leader, which {@code memberStatus} names. */
+  /** Creates an instance that sends notes to the leader reported by {@code memberStatus}. */
   public ProposalTraces(RequestTracer tracer, MemberStatus memberStatus, PeerCalls calls) {
     this.tracer = tracer;
     this.memberStatus = memberStatus;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Requests between the kernels of two members: those that only the leader can serve, and waiting
- * for a leader.
+ * Requests between the kernels of two members. This package forwards requests that only the leader
+ * can serve, and waits for a leader if there is none.
  *
- * <p>It knows neither leases nor the registry of members, only the messages about them, and it
- * never learns how messages are transported. Changes of replicated state go through the log, not
+ * <p>The package knows the messages about leases and members, but not the leases or the member
+ * registry themselves. It does not know how messages are transported. Changes of replicated state
+ * go through the log, not
  * through this package. Start at {@link io.cairn.kernel.peer.LeaderForwarder}.
  */
 @NullMarked

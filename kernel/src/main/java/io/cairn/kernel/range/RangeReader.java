@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * on the columns of the index, and then fetches only the records that it returns. Requests in key
  * order without filters stop at the limit, and their count comes from the subtree counts.
  *
- * <p>Three quirks of etcd are kept. A request with a limit and sort order NONE, but a target other
- * than the key, sorts only the first keys in key order. Keys-only responses come from the index and
+ * <p>Three quirks of etcd are kept. If a request has a limit, sort order NONE and a sort target
+ * other than the key, only the first keys of the range are sorted. Keys-only responses come from
+ * the index and
  * so have no lease, unless the request sorts by value. The count ignores filters.
  */
 @OnLane("owner")
@@ -37,7 +38,8 @@ public final class RangeReader {
   /** The number of records fetched at a time. A source may stop the read between two chunks. */
   static final int CHUNK = 512;
 
-  /** The bytes that a read may collect before it reports them to its source of records. */
+  /** The number of bytes that a read may collect before it reports its memory use to the record
+   * source. */
   private static final int UNREPORTED_BYTES_MAX = 64 << 10;
 
   /**
@@ -60,8 +62,8 @@ public final class RangeReader {
   private long unreportedBytes;
 
   /**
-   * A read at {@code revision}, which must not be below the compact revision; {@link
-   * IndexReader#LATEST} for the newest.
+   * Creates a reader for {@code revision}, or for the newest revision if that is {@link
+   * IndexReader#LATEST}. The revision must be at least the compact revision.
    */
   public RangeReader(IndexReader index, RangeRequest request, long revision) {
     this.index = index;
@@ -124,8 +126,9 @@ public final class RangeReader {
   }
 
   /**
-   * Reads the first keys of a range in key order without filters: up to the limit or until they
-   * have {@code bytesMin} bytes. It neither counts the keys of the range nor checks whether more
+   * Reads the first keys of a range in key order, without filters. The read stops at the limit, or
+   * once it has collected {@code bytesMin} bytes. It neither counts the keys of the range nor
+   * checks whether more
    * keys follow.
    *
    * @return null if {@code source} gave up

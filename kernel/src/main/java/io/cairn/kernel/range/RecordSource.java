@@ -4,12 +4,12 @@ package io.cairn.kernel.range;
 import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** The source of a range's records, which it fetches in chunks. It can also stop the read. */
+/** Fetches the records of a range in chunks. A source can also abort the read. */
 public interface RecordSource {
   /**
    * Fetches all records of the first {@code count} revisions.
    *
-   * @return false if they are not available without blocking, which ends the read without a result
+   * @return false if fetching the records would block; the read then stops without a result
    * @throws io.cairn.spi.store.StoreException if the read is refused, for example because its
    *     revision has been compacted meanwhile or its caller is gone
    */
@@ -18,7 +18,7 @@ public interface RecordSource {
   /**
    * Works like {@link #fetch}, but may stop once the records have {@code bytesMin} bytes.
    *
-   * @return how many of the first records were found; 0 if they are not available without blocking
+   * @return the number of records fetched, counted from the first; 0 if fetching them would block
    */
   default int fetchSome(
       long bytesMin, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
@@ -28,8 +28,9 @@ public interface RecordSource {
   /**
    * Called periodically with the additional memory that the read takes for keys and rows.
    *
-   * @return false if that is too much, which ends the read without a result
-   * @throws io.cairn.spi.store.StoreException if the read is refused, because it takes too much or
+   * @return false if the source refuses the memory; the read then stops without a result
+   * @throws io.cairn.spi.store.StoreException if the read is refused, because it takes too much
+   * memory or
    *     its caller is gone
    */
   boolean gathered(long bytes);

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * are worth caching if the same records are read repeatedly; a scan that reads each record once
  * should take no memory.
  *
- * <p>A sample of the records is remembered, about one in 256 KiB, chosen by revision so that a
- * record is in the sample either always or never. Each sampled record that is read again earns
- * credit for sixteen times the bytes that it represents, and admitted records consume the credit.
+ * <p>This class samples about one record per 256 KiB. The choice depends on the revision, so a
+ * given record is either always or never sampled. Each sampled record that is read again earns
+ * credit for sixteen times the bytes that it represents. Admitted records consume the credit.
  * So all records are admitted once a sixteenth of them are repeats.
  */
 @ThreadSafe
@@ -23,7 +23,8 @@ final class CacheAdmission {
   private static final long REPEAT_CREDIT_BYTES = 16L * SAMPLE_BYTES;
   private static final long CREDIT_BYTES_MAX = 8 * REPEAT_CREDIT_BYTES;
 
-  /** The base-2 logarithm of the number of samples, which is enough for 8 GiB of records. */
+  /** The base-2 logarithm of the number of samples. That many samples are enough for 8 GiB of
+   * records. */
   private static final int SAMPLES_BITS = 15;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -42,7 +43,7 @@ final class CacheAdmission {
     this.windowSeconds = windowNanos / NANOS_PER_SECOND;
   }
 
-  /** Notes that a record has come from the engine, and returns whether to keep it. */
+  /** Registers a read of a record from the engine, and returns whether to cache the record. */
   boolean admits(long main, int sub, int length) {
     long hash = mix(mix(main) + sub);
     if ((hash & (Scale.bytes(SAMPLE_BYTES) - 1)) < length && isRepeat(hash)) {

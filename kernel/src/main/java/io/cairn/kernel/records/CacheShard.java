@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  * A part of the {@link SecondaryCache}: a queue of segments, and a table of their records.
  *
  * <p>Records are appended to the newest segment. The oldest segment is swept when space is needed
- * or when it has grown old: the records that were read since they were written move to the end of
- * the queue, and the others are evicted.
+ * or when it has grown old. A sweep gives a second chance to records that were read since they were
+ * written: it moves them to the end of the queue. It evicts the other records.
  *
  * <p><b>Threads.</b> Readers copy a record under the read lock, so no memory is in use when it is
- * overwritten or freed. They never wait: a reader gets a cache miss while a writer holds the lock.
+ * overwritten or freed. Readers never wait: a reader gets a cache miss while a writer holds the
+ * lock.
  */
 @ThreadSafe
 final class CacheShard implements AutoCloseable {
@@ -61,7 +62,8 @@ final class CacheShard implements AutoCloseable {
     return bytes;
   }
 
-  /** A copy of the record; null if it is not here, or if the shard is being changed. */
+  /** Returns a copy of the record. Returns null on a cache miss, or while the shard is being
+   * changed. */
   @Nullable Bytes find(long main, int sub) {
     long stamp = bytes == 0 ? 0 : lock.tryReadLock();
     if (stamp == 0) {

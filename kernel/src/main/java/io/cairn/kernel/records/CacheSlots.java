@@ -11,9 +11,10 @@ import java.lang.invoke.VarHandle;
  * The table of {@link ValueCache}: open addressing with linear probing over words outside the heap.
  *
  * <p>An entry is one word: a mark and 15 bits of the hash, the number of a chunk (24 bits), the
- * offset in it (24 bits). 0 means empty. Entries are never removed: one that points to a dropped
- * chunk is skipped, and overwritten when a new entry needs its slot. One writer at a time; readers
- * read words.
+ * offset in that chunk (24 bits). 0 means empty. Entries are never removed. An entry that points to
+ * a dropped
+ * chunk is skipped, and overwritten when a new entry needs its slot. Only one thread writes at a
+ * time, and readers read whole words.
  *
  * <p>Eight consecutive revisions have their home slots in one CPU cache line, and probing goes from
  * line to line. So a flush or a range over consecutive records has one cache miss per eight
@@ -71,7 +72,8 @@ final class CacheSlots {
   }
 
   /**
-   * Steps to the same word of the next line, or from the last line to the next word of the first.
+   * Returns the next slot to probe: the same word of the next cache line. After the last line,
+   * probing continues with the next word of the first line.
    */
   int next(int i) {
     int next = i + LINE_WORDS;
@@ -96,7 +98,7 @@ final class CacheSlots {
     return (int) entry & OFFSET_MAX;
   }
 
-  /** Puts an entry at {@code i}, which is empty or points to a dropped chunk. */
+  /** Stores an entry in slot {@code i}. The slot must be empty or point to a dropped chunk. */
   void set(int i, long hash, int chunk, int offset) {
     if (get(i) == 0) {
       used++;

@@ -6,10 +6,10 @@ import io.cairn.spi.environment.Scale;
 /**
  * The lengths of the arrays that hold records.
  *
- * <p>A collector that divides the heap into regions neither copies nor moves an array that fills
- * whole regions, and frees it without scanning other objects. So the arrays are as long as whole
- * regions of 2 MiB minus the array's header: with a few bytes more, each would take another region
- * and leave it empty.
+ * <p>A region-based garbage collector never copies or moves an array that fills whole regions. It
+ * also frees such an array without scanning other objects. Each length is therefore a multiple of
+ * the region size, 2 MiB, minus the array header. A slightly longer array would waste another
+ * region.
  */
 final class ChunkSize {
   private static final int REGION = 2 << 20;

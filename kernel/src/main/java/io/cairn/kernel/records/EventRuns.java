@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects events into as few runs as possible: an event that directly follows the previous one in
- * the same array extends its run.
+ * Collects events into as few contiguous runs as possible. An event extends the current run if it
+ * directly follows the previous event in the same array.
  */
 @OnLane("owner")
 public final class EventRuns {

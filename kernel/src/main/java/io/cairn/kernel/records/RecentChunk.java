@@ -4,8 +4,8 @@ package io.cairn.kernel.records;
 /**
  * A part of {@link RecentLog}: one array with framed records and their {@link RecordTable}.
  *
- * <p>Written by the apply lane only. Readers access the records before the end of the {@link
- * RecentView} they hold. Publishing the view makes the earlier writes visible.
+ * <p>Written by the apply lane only. A reader accesses only the records that its {@link RecentView}
+ * covers. Publishing the view makes the earlier writes visible.
  */
 final class RecentChunk {
   private static final byte[] RELEASED = {};
@@ -58,14 +58,14 @@ final class RecentChunk {
 
   /**
    * Drops the reference to the array, which then lives only as long as views and slices use it.
-   * This object may be in the old generation, where it would keep the array alive until the garbage
+   * Otherwise a chunk in the old generation would keep the array alive until the garbage
    * collector's next marking cycle.
    */
   void release() {
     data = RELEASED;
   }
 
-  /** Whether the chunk's first record is that of (main, sub) or an older one. */
+  /** Whether the chunk's first record is at or before (main, sub). */
   boolean startsAtOrBefore(long main, int sub) {
     return firstMain < main || (firstMain == main && firstSub <= sub);
   }

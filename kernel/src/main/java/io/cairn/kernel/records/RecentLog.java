@@ -15,12 +15,13 @@ import java.util.Arrays;
  *
  * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
  * that any range of the log is a run of events that a transport can copy unchanged. The stored
- * record is a slice of the event. For a put it is the whole key-value. For a deletion it is only
+ * record is a slice of the event. For a put, the slice is the whole key-value. For a deletion it is
+ * only
  * the first field, the key, without the modification revision that follows in the event.
  *
  * <p>Records are stored back to back in arrays of about 2 MiB ({@link ChunkSize}; a larger record
- * gets a larger array). Arrays are dropped, oldest first, when the log exceeds its budget and they
- * have been flushed; slices that are still in use keep their arrays alive, so readers need no pins.
+ * gets a larger array). When the log exceeds its budget, it drops flushed arrays, oldest first.
+ * Slices that are still in use keep their arrays alive, so readers need no pins.
  *
  * <p><b>Threads.</b> The apply lane appends and publishes; the lane that commits to the engine
  * calls {@link #flushed}; any thread reads {@link #published}.
@@ -48,10 +49,10 @@ public final class RecentLog {
   private volatile RecentView published;
 
   /**
-   * An empty log whose first record will be of the revision after {@code revision}.
+   * Creates an empty log that starts at the revision after {@code revision}.
    *
-   * @param budgetBytes the log drops flushed records beyond this size; records that are not flushed
-   *     are always kept
+   * @param budgetBytes the size above which the log drops flushed records; unflushed records are
+   * always kept
    */
   public RecentLog(long revision, long budgetBytes) {
     this(revision, budgetBytes, ChunkSize.within(budgetBytes));
@@ -207,8 +208,9 @@ public final class RecentLog {
   }
 
   /**
-   * Drops all records and continues after {@code revision}, once a snapshot has been received from
-   * another member. No flush is running, and the dropped records need not be flushed.
+   * Drops all records and continues after {@code revision}. Called when a snapshot has been
+   * received from another member. The caller must ensure that no flush is running. The dropped
+   * records need not be flushed.
    */
   public RecentView restart(long revision) {
     long end = end();

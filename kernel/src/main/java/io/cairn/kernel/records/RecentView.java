@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state of {@link RecentLog}: the records from {@link #firstRevision} to {@link #lastRevision},
- * immutable. Holding one keeps its arrays in memory.
+ * An immutable view of {@link RecentLog}: the records from {@link #firstRevision} to {@link
+ * #lastRevision}. A view keeps its arrays in memory.
  *
  * <p>A <em>position</em> is the number of bytes logged before a record since the log began. Chunks
  * are found by binary search (there are only a few); within a chunk everything is found directly.
@@ -31,8 +31,8 @@ public final class RecentView {
   private final long end;
 
   /**
-   * The number of the last chunk's records that belong to this view. Other chunks belong to it
-   * completely.
+   * The number of the last chunk's records that belong to this view. The view includes all records
+   * of the other chunks.
    */
   private final int lastRecords;
 
@@ -48,7 +48,8 @@ public final class RecentView {
     this.lastRecords = chunks.length == 0 ? 0 : chunks[chunks.length - 1].records;
   }
 
-  /** The oldest revision of which all records are here; after {@link #lastRevision} if empty. */
+  /** The oldest revision that this view contains completely. It is greater than {@link
+   * #lastRevision} if the view is empty. */
   public long firstRevision() {
     if (chunks.length == 0) {
       return lastMain + 1;
@@ -66,7 +67,7 @@ public final class RecentView {
     return end;
   }
 
-  /** The stored record of a revision; null if it is not here (any more). */
+  /** The stored record of a revision; null if this view does not contain the record. */
   public @Nullable Bytes find(long main, int sub) {
     if (main > lastMain || (main == lastMain && sub > lastSub)) {
       return null;
@@ -83,7 +84,7 @@ public final class RecentView {
   /**
    * A cursor over the records of revision {@code from} and later.
    *
-   * @return null if some of them are not here any more
+   * @return null if some of these records have been dropped
    */
   public @Nullable RecentCursor from(long from) {
     if (from < firstRevision()) {
@@ -97,8 +98,9 @@ public final class RecentView {
   }
 
   /**
-   * A cursor over the records from {@code position} on, which must be where a record begins or the
-   * end, and must not have been dropped (unflushed records are never dropped).
+   * Returns a cursor that starts at {@code position}. The position must be the start of a record or
+   * the end of the view. The records from there on must still be in the log, as unflushed records
+   * always are.
    */
   public RecentCursor fromPosition(long position) {
     for (int c = chunks.length - 1; c >= 0; c--) {
@@ -115,7 +117,7 @@ public final class RecentView {
    * All events of revisions {@code from} to {@code to} (both inclusive) in as few runs as possible:
    * one per array.
    *
-   * @return null if some of them are not here any more
+   * @return null if some of these events have been dropped
    */
   public @Nullable List<Bytes> runs(long from, long to) {
     if (from < firstRevision()) {

@@ -11,11 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The stored format of a value: a checksum of four bytes, big endian, which is the CRC-32C of the
- * table's name, the key and the content; then the content.
+ * The stored format of a value: a checksum (four bytes, big endian) followed by the content. The
+ * checksum is the CRC-32C of the table's name, the key and the content.
  *
  * <p>Not every engine verifies its pages, and no engine detects that it has returned the value of
- * another key. The checksum detects both before the bytes are used.
+ * another key. The checksum detects both damaged pages and misplaced values before the bytes are
+ * used.
  *
  * <p><b>Threads.</b> Immutable.
  */

@@ -62,7 +62,7 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
   /**
    * Parses a stored key.
    *
-   * @throws IllegalArgumentException if it is not such a key
+   * @throws IllegalArgumentException if {@code key} is not a revision key
    */
   public static RevisionKey parse(Bytes key) {
     int length = key.length();

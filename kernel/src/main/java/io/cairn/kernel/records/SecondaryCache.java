@@ -13,13 +13,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps records that are read repeatedly but do not fit into the {@link ValueCache}, in memory
- * outside the heap that the machine can spare.
+ * Keeps records that are read repeatedly but do not fit into the {@link ValueCache}. It uses
+ * off-heap memory that the machine can spare.
  *
- * <p>It is empty until reads repeat ({@link CacheAdmission}), and writes never fill it. While the
+ * <p>The cache is empty until reads repeat ({@link CacheAdmission}), and writes never fill it.
+ * While the
  * cache holds records or is offered records, a lane queries the memory limit once a second and
- * releases the memory above it. The lane also evicts records that have not been read for five to
- * ten minutes, so the cache is as large as the data in use, and holds compacted records for ten
+ * releases any excess memory. The lane also evicts records that have not been read for five to
+ * ten minutes. So the cache is only as large as the working set, and holds compacted records for
+ * ten
  * minutes at most.
  *
  * <p><b>Ownership.</b> Readers get copies. {@link #close} must follow the last use.
@@ -56,7 +58,7 @@ public final class SecondaryCache implements AutoCloseable {
   private final SegmentSupply supply;
   private final CacheShard[] shards = new CacheShard[SHARDS];
 
-  // Whether a tick is scheduled or running; the thread that sets it schedules one.
+  // Whether a tick is scheduled or running. The thread that sets this flag schedules the tick.
   private final AtomicBoolean isTicking = new AtomicBoolean();
 
   // Written by the lane; 0 while the periodic check of the limit is not running.
@@ -76,7 +78,7 @@ public final class SecondaryCache implements AutoCloseable {
     Arrays.setAll(shards, _ -> new CacheShard(supply, Scale.nanos(IDLE_NANOS)));
   }
 
-  /** A copy of the record of a revision; null if it is not here. Never blocks. */
+  /** Returns a copy of the record of a revision, or null on a cache miss. Never blocks. */
   public @Nullable Bytes find(long main, int sub) {
     return shardOf(main).find(main, sub);
   }

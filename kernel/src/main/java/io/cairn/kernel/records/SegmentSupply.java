@@ -36,7 +36,8 @@ final class SegmentSupply implements AutoCloseable {
   private final TimeSource time;
   private final Queue<CacheSegment> ready = new ConcurrentLinkedQueue<>();
 
-  // Whether an allocation is scheduled or running; the thread that sets it schedules one.
+  // Whether an allocation is scheduled or running. The thread that sets this flag schedules the
+  // allocation.
   private final AtomicBoolean isFilling = new AtomicBoolean();
 
   // Set by a shard that asks for a segment, and cleared by the lane once a second.
@@ -63,7 +64,7 @@ final class SegmentSupply implements AutoCloseable {
     return (long) ready.size() * Scale.bytes(CacheSegment.BYTES);
   }
 
-  /** Frees the segments that are ready, unless one was asked for since the last call. */
+  /** Frees the spare segments if no segment has been requested since the last call. */
   void freeIfUnwanted() {
     if (!isWanted) {
       close();

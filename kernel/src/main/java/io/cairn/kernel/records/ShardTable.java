@@ -108,7 +108,8 @@ final class ShardTable implements AutoCloseable {
     entries--;
   }
 
-  /** A table of {@code slots} with the same entries, which replaces this one. */
+  /** Returns a table with {@code slots} slots and the same entries. The new table replaces this
+   * table. */
   ShardTable resize(int slots) {
     ShardTable resized = new ShardTable(slots);
     for (int at = 0; at < words.capacity(); at += Long.BYTES) {

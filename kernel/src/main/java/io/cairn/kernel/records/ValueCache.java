@@ -13,29 +13,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps records that were read from the engine or have left the recent log, by revision.
+ * Caches records by revision. It holds records that were read from the engine or have left the
+ * recent log.
  *
- * <p>Records are copied back to back into heap arrays of about 2 MiB ({@link ChunkSize}). When the
- * budget is reached the oldest array is dropped, and those of its records that were read since they
- * were written are written once more at the end: first in, first out, with a second chance. Dropped
+ * <p>Records are copied back to back into heap arrays of about 2 MiB ({@link ChunkSize}). Eviction
+ * is first in, first out, with a second chance. When the budget is reached, the oldest array is
+ * dropped. A record in that array is appended again if it has been read since it was written.
+ * Dropped
  * arrays are left to the garbage collector and never overwritten, so slices that were returned stay
  * valid.
  *
  * <p>Writes alone fill no more than 16 MiB. Beyond that the cache grows with the bytes that reads
- * had to fetch from the engine, up to its budget, so a member takes the memory only if it has a use
- * for it.
+ * had to fetch from the engine, up to its budget. So a member takes the memory only if reads
+ * benefit.
  *
  * <p>The cache shrinks, down to an eighth of its budget, while other components need the heap
  * ({@link #yieldBytes}).
  *
  * <p>A table outside the heap maps a revision to the location of its record ({@link CacheSlots}).
- * Its entries are single words, so readers see an old or a new one, never a mixture. Each record
+ * Its entries are single words, so readers see either the old or the new entry, never a mixture.
+ * Each record
  * begins with its revision, which readers compare before use. So entries of dropped arrays may
  * stay: removing them one by one would cost more than everything else here. New entries overwrite
  * them, and a table that becomes too full is rebuilt. A reader that races with a change may miss a
  * cached record, and then reads it from the engine.
  *
- * <p><b>Threads.</b> {@link #find} takes no lock; the other methods take one, held while one record
+ * <p><b>Threads.</b> {@link #find} takes no lock; the other methods hold a lock while one record
  * is copied or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow
  * the last use.
  */
@@ -68,7 +71,8 @@ public final class ValueCache implements AutoCloseable {
 
     /**
      * The array of records. It is replaced by an empty array when the chunk is dropped, so that the
-     * collector can free it even if this object is in the old generation. Readers load the field
+     * collector can free the records even if this object is in the old generation. Readers load the
+     * field
      * once.
      */
     byte[] data;
@@ -89,10 +93,10 @@ public final class ValueCache implements AutoCloseable {
   private final int chunkBytes;
   private final Arena arena = Arena.ofShared();
 
-  /** The chunks that are kept, at their number modulo the length. Written under the lock. */
+  /** The live chunks, indexed by chunk number modulo the array length. Written under the lock. */
   private final @Nullable Chunk[] ring;
 
-  /** Replaced when it grows, under the lock; read by all. */
+  /** Replaced under the lock when the table grows; read by any thread. */
   private volatile CacheSlots slots;
 
   /** The budget, minus the part that is yielded to other uses. */
@@ -106,7 +110,8 @@ public final class ValueCache implements AutoCloseable {
   private long chunkBytesHeld;
   private int entries;
 
-  /** An empty cache of at most {@code budgetBytes}, its table included, but at least 64 KiB. */
+  /** Creates an empty cache that uses at most {@code budgetBytes}, including its table. A budget
+   * below 64 KiB is raised to 64 KiB. */
   public ValueCache(long budgetBytes) {
     this.budgetBytes = Math.max(Scale.bytes(BUDGET_MIN), budgetBytes);
     this.limitBytes = this.budgetBytes;
@@ -116,7 +121,7 @@ public final class ValueCache implements AutoCloseable {
     this.slots = new CacheSlots(arena, SLOTS_MIN);
   }
 
-  /** The record of a revision; null if it is not here. */
+  /** Returns the record of a revision, or null on a cache miss. */
   public @Nullable Bytes find(long main, int sub) {
     CacheSlots table = slots;
     long hash = CacheSlots.hash(main, sub);
@@ -128,7 +133,8 @@ public final class ValueCache implements AutoCloseable {
         int at = CacheSlots.offset(entry);
         if (isAt(data, at, main, sub)) {
           if (data[at + AT_READ] == 0) {
-            // A plain store is enough: if the evicting lane misses it, one record is evicted early.
+            // A plain write is enough. If the evicting lane does not see the flag, one record is
+            // evicted early.
             data[at + AT_READ] = 1;
           }
           return Bytes.of(data, at + HEADER, (int) INT.get(data, at + AT_LENGTH));
@@ -301,8 +307,9 @@ public final class ValueCache implements AutoCloseable {
   }
 
   /**
-   * Rebuilds the table without entries of dropped chunks, at most half full. If its size does not
-   * change, readers may miss cached records for the few milliseconds that this takes.
+   * Rebuilds the table without the entries of dropped chunks. The new table is at most half full.
+   * If the table keeps its size, readers may miss cached records during the rebuild, which takes a
+   * few milliseconds.
    */
   private void rebuildTable() {
     CacheSlots table = slots;

@@ -39,8 +39,8 @@ import java.util.concurrent.TimeUnit;
  *       #finish} ends the repair when the member serves.
  * </ol>
  *
- * <p>A member with a shared log needs no other member. It continues with an empty engine, which the
- * log fills.
+ * <p>A member with a shared log needs no other member. It continues with an empty engine and fills
+ * it from the log.
  */
 @ThreadSafe
 public final class EngineRebuild {
@@ -150,7 +150,8 @@ public final class EngineRebuild {
       this.installed = consensus.fetchSnapshot(replacement::receive).toCompletableFuture();
     }
 
-    /** Completes on a lane when the new engine is in use, or fails if no member will send one. */
+    /** Completes on a lane when the new engine is in use, or fails if no member will send a
+     * snapshot. */
     public CompletableFuture<Void> installed() {
       return installed;
     }

@@ -54,8 +54,8 @@ public final class Scrub implements MetricSource {
   private final LongAdder bytes = new LongAdder();
 
   /**
-   * Creates a scrub that begins a pass every {@code periodNanos}, or as soon as the previous pass
-   * ends if that takes longer.
+   * Creates a scrub that begins a pass every {@code periodNanos}. If a pass takes longer than that,
+   * the next pass follows immediately.
    */
   public Scrub(ServiceContext context, FlushedEngine flushed, long periodNanos) {
     this.context = context;

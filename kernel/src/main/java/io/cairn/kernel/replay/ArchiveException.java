@@ -3,7 +3,8 @@ package io.cairn.kernel.replay;
 
 import java.io.IOException;
 
-/** An archive cannot provide the requested state. The message says why, and what it can provide. */
+/** An archive cannot provide the requested state. The message says why, and what the archive can
+ * provide. */
 public final class ArchiveException extends IOException {
   private static final long serialVersionUID = 1L;
 

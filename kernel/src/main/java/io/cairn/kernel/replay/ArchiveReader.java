@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Finds and reads a state in a timeline.
  *
  * <p>A damaged object is bypassed if an older base or an overlapping delta allows that. Otherwise
- * the reader's error names the damaged object and the last revision that could be read. It never
- * returns a state other than the requested state.
+ * the reader's error names the damaged object and the last revision that could be read. The reader
+ * either returns exactly the requested state or fails.
  *
  * <p><b>Blocking.</b> Methods block on the object store. <b>Failure.</b> {@link ArchiveException}
  * if the archive lacks the state; other {@link IOException}s if the store cannot be reached.
@@ -66,9 +66,9 @@ public final class ArchiveReader {
   private Catalog usable;
 
   /**
-   * Lists {@code timeline}.
+   * Creates a reader and lists the objects of {@code timeline}.
    *
-   * @param downloads runs the downloads, of which several are requested at a time
+   * @param downloads the executor for downloads; the reader submits several at a time
    */
   public ArchiveReader(Timeline timeline, Executor downloads, Progress progress)
       throws IOException {
@@ -129,7 +129,7 @@ public final class ArchiveReader {
   /**
    * The keys in {@code range} at {@code target}, in key order.
    *
-   * @throws ArchiveException also if they need more memory than {@code bytesMax}
+   * @throws ArchiveException also if the keys need more memory than {@code bytesMax}
    */
   public List<KeyValue> get(Point target, KeyRange range, boolean keysOnly, long bytesMax)
       throws IOException {
@@ -190,8 +190,8 @@ public final class ArchiveReader {
     if (before != null && before.to().index() >= delta.from().index()) {
       return before.to();
     }
-    // The delta that ends where this delta begins has expired or is missing. A base that ends at
-    // the same point may still supply that point's time.
+    // The preceding delta has expired or is missing. A base that ends where this delta begins may
+    // still supply the time of that point.
     boolean reachedEarlier =
         listed.segments().stream()
             .anyMatch(other -> other.to().equals(delta.from()) && other.millis() <= millis);
@@ -265,7 +265,8 @@ public final class ArchiveReader {
     }
   }
 
-  /** Why the deltas do not continue after {@code last}, unless a damaged object is the reason. */
+  /** Explains why no delta continues after {@code last}. Returns nothing if the cause is a damaged
+   * object. */
   private Optional<String> findBreak(Optional<Point> last, Point target) throws IOException {
     if (last.isEmpty()) {
       List<Catalog.Range> ranges = listed.ranges();
@@ -302,7 +303,7 @@ public final class ArchiveReader {
                     .formatted(end.revision())));
   }
 
-  /** Records the predecessor of {@code delta} as missing if the listing does not contain it. */
+  /** Records the predecessor of {@code delta} as missing if that predecessor is not listed. */
   private void findMissingBefore(Segment delta) throws IOException {
     try {
       if (ItemStream.first(timeline, delta.objectName(0)) instanceof Item.Previous(String name)

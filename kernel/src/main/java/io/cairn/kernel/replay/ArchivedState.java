@@ -108,7 +108,7 @@ public final class ArchivedState implements AutoCloseable {
     return new Source(revision());
   }
 
-  /** The response to {@code HashKV} of a member whose engine was filled {@link #withHistory}. */
+  /** Computes the {@code HashKV} result of a member that was restored from {@link #withHistory}. */
   public int hashKv(StorageView restored) {
     RecordHasher hasher = new RecordHasher(compactRevision(), revision());
     try (IndexView keys = index.view();

@@ -23,7 +23,7 @@ public final class Catalog {
    */
   public record Range(long firstRevision, long firstMillis, long lastRevision, long lastMillis) {}
 
-  /** All segments, by the index of their end. A base precedes the deltas that end with it. */
+  /** All segments, sorted by end index. A base precedes deltas with the same end index. */
   private final List<Segment> segments;
 
   private final List<String> foreign;
@@ -57,7 +57,8 @@ public final class Catalog {
   }
 
   /**
-   * The objects among the bases and deltas whose names are not in Cairn's format. They are ignored.
+   * The objects in the base and delta directories that do not follow Cairn's naming format. These
+   * objects are ignored.
    */
   public List<String> foreign() {
     return foreign;
@@ -74,8 +75,8 @@ public final class Catalog {
         Range range = new Range(revision, segment.millis(), revision, segment.millis());
         long covered =
             segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
-        // A delta of changes can restore all its revisions from its first reachable point on, so
-        // merge it with the ranges that it overlaps or adjoins.
+        // A delta of changes can restore every revision from its first reachable point to its end.
+        // Merge that range with overlapping or adjacent ranges.
         while (!ranges.isEmpty()
             && ranges.getLast().lastRevision() + 1
                 >= Math.min(covered + 1, range.firstRevision())) {
@@ -99,10 +100,11 @@ public final class Catalog {
   }
 
   /**
-   * Plans the chain to {@code target} from the newest base before it. An older base cannot lead
-   * further, because its deltas pass the newer base.
+   * Plans the chain to {@code target} from the newest base before the target. A chain from an older
+   * base cannot get further, because it passes through the newer base's point.
    *
-   * @param target its index is {@link Long#MAX_VALUE} for the last state with its revision
+   * @param target the point to reach; an index of {@link Long#MAX_VALUE} selects the last state
+   * with the target's revision
    * @return nothing if there is no base before the target
    */
   Optional<Chain> plan(Point target) {

@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The items of a sequence of objects. It downloads a bounded number of objects in advance. */
+/** Iterates over the items of a sequence of objects, and prefetches a bounded number of objects. */
 @OnLane("caller")
 final class ItemStream {
   private static final int AHEAD_OBJECTS_MAX = 16;
@@ -44,7 +44,7 @@ final class ItemStream {
   /**
    * Starts to read.
    *
-   * @param progress receives the size of the content of each object that is opened
+   * @param progress receives the content size of each object that is opened
    */
   ItemStream(Timeline timeline, Executor downloads, List<Name> names, LongConsumer progress) {
     this.timeline = timeline;
@@ -53,7 +53,7 @@ final class ItemStream {
     this.progress = progress;
   }
 
-  /** The objects of {@code segment} with the numbers from {@code from} to before {@code to}. */
+  /** The objects of {@code segment} numbered {@code from} (inclusive) to {@code to} (exclusive). */
   static List<Name> objects(Segment segment, int from, int to) {
     long bytes = segment.bytes() / Math.max(1, segment.parts());
     return IntStream.range(from, to).mapToObj(i -> new Name(segment.objectName(i), bytes)).toList();

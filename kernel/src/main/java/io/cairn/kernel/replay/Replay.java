@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over a chain. It returns the records in order, and collects the leases, the users and
- * the compact revision on the way. These are complete once {@link #next} has returned false.
+ * the compact revision on the way. The collected data is complete once {@link #next} has returned
+ * false.
  *
  * <p><b>Failure.</b> {@link DamagedObjectException} for an object that is missing or invalid.
  */

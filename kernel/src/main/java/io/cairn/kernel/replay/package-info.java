@@ -2,11 +2,11 @@
 /**
  * Reads an archive: which revisions it can restore, and the state of the store at one of them.
  *
- * <p>Nothing is executed. The records of a base and of the deltas after it form one ascending
+ * <p>No commands are executed. The records of a base and of the deltas after it form one ascending
  * sequence, and the changes of leases and users are rows. The archive is read twice. The first pass
  * verifies every object and builds the key index. The second pass uses the index to leave out the
  * records that compaction has made unreadable. So the result does not depend on the base that was
- * used, and it is not larger than the original store.
+ * used, and is never larger than the original store.
  *
  * <p>This package does not know files or engines. Start at {@link
  * io.cairn.kernel.replay.ArchiveReader}.

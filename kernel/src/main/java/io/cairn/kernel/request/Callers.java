@@ -114,8 +114,9 @@ public final class Callers {
   /**
    * Runs a read with the permissions of {@code caller}.
    *
-   * <p>The permission is checked before the read, and again after it if access control has changed
-   * meanwhile: the values may have been written after the permission was revoked.
+   * <p>The permission is checked before the read. If access control changes during the read, the
+   * permission is checked again, because the values may have been written after the permission was
+   * revoked.
    *
    * @param rejection why the request is refused, or null
    */

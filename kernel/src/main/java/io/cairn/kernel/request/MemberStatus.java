@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of this member in its cluster: the leader, whether it is a learner, and the fields of
+ * The status of this member in its cluster: the leader, whether this member is a learner, and the
+ * fields of
  * response headers.
  */
 @ThreadSafe

@@ -10,9 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends streams that require a leader when there is no leader. It checks every election timeout, as
- * etcd does, and acts after the third check without a leader, so an ordinary election ends no
- * stream.
+ * Closes the streams that require a leader once the leader is lost. As in etcd, a check runs once
+ * per election timeout. The streams are closed after the third check without a leader, so they
+ * survive an ordinary election.
  */
 @ThreadSafe
 public final class NoLeaderNotifier {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A proposal in flight and the future that its caller waits for. They are one object, to save an
  * allocation on every write. Applying sets the outcome; the future is completed only after the
- * state that contains it has been published.
+ * state that contains the outcome has been published.
  *
  * @param <R> the result
  */

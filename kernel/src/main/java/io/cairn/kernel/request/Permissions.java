@@ -23,8 +23,8 @@ public final class Permissions {
   private Permissions() {}
 
   /**
-   * Checks whether {@code identity} may execute {@code operation}; both branches of a transaction
-   * count.
+   * Checks whether {@code identity} may execute {@code operation}. Both branches of a transaction
+   * are checked.
    */
   public static @Nullable Reason rejectionFor(
       AccessView access, Identity identity, Operation operation) {

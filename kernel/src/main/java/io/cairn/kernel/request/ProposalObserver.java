@@ -9,8 +9,8 @@ public interface ProposalObserver {
   /**
    * Called when a command is about to be proposed, on the thread that proposes it.
    *
-   * @param requestId the id in its envelope
-   * @param result completes with its result
+   * @param requestId the id in the command's envelope
+   * @param result completes with the command's result
    */
   void proposing(long requestId, CompletableFuture<?> result);
 }

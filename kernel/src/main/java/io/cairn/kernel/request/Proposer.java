@@ -23,14 +23,14 @@ public interface Proposer {
    * @param room the memory for values that the response reads from the store; if the memory is not
    *     enough, the command is still executed, and the caller gets {@link
    *     io.cairn.spi.store.Reason.AnswerTooLarge}
-   * @return completes with the outcome of applying it here, or fails with {@link
+   * @return completes with the outcome of applying the command on this member, or fails with {@link
    *     io.cairn.spi.store.StoreException}
    */
   <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room);
 
   /**
-   * Proposes a client's command. If the queue is almost full, the command is refused if {@code
-   * client} is a heavy user of memory.
+   * Proposes a client's command. An almost full queue refuses the command if {@code client} is a
+   * heavy user of memory.
    */
   default <R> CompletableFuture<R> propose(
       Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {

@@ -24,9 +24,9 @@ public interface Quota {
   /**
    * Whether a write of {@code cost} would exceed the quota.
    *
-   * @param cost as computed by {@link #cost}; 0 never exceeds it
-   * @return null if the write fits; otherwise a stage that completes, without failing, when the
-   *     alarm has been raised and the caller is to be refused
+   * @param cost the write's {@link #cost}; a cost of 0 always fits
+   * @return null if the write fits; otherwise a stage that completes when the alarm has been
+   * raised. The stage never fails, and the write must then be refused
    */
   @Nullable CompletableFuture<Void> exceededBy(long cost);
 

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides a state for linearizable reads: one that includes every write acknowledged before the
+ * Provides a state for linearizable reads. That state includes every write acknowledged before the
  * call.
  */
 @ThreadSafe
@@ -51,8 +51,8 @@ public final class ReadBarrier {
 
   /**
    * Waits for a state for a linearizable read. Completes on the executor of {@code call}, so that
-   * reads do not occupy the apply lane or those of consensus; fails with {@link StoreException},
-   * which may be {@link Reason.CallCanceled} once the call has ended.
+   * reads do not occupy the apply lane or the consensus lanes. The future fails with {@link
+   * StoreException}. The reason may be {@link Reason.CallCanceled} once the call has ended.
    */
   public CompletableFuture<State> pass(Caller.Call call) {
     Executor executor = call.executor();

@@ -11,8 +11,8 @@ import java.util.function.Function;
 
 /**
  * Futures that fail with a {@link StoreException} and nothing else, even if one future depends on
- * another. The JDK's composed futures fail with a wrapper exception, which no caller of the store
- * may see.
+ * another. The JDK's composed futures fail with a wrapper exception, which must not reach callers
+ * of the store.
  */
 public final class StoreFutures {
   private StoreFutures() {}
@@ -40,8 +40,8 @@ public final class StoreFutures {
   }
 
   /**
-   * Runs a step that completes {@code future} eventually. An exception fails that future: inside a
-   * stage, the exception would be lost, and the caller would wait forever.
+   * Runs a step that completes {@code future} eventually. If the step throws, the future fails.
+   * Otherwise an exception inside a stage would be lost, and the caller would wait forever.
    */
   public static void run(CompletableFuture<?> future, Runnable step) {
     try {

@@ -10,9 +10,9 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Reason.TimedOut;
 
 /**
- * Determines the probable cause of a proposal's timeout: the leader failed, or a connection broke,
- * since the proposal was made. Proposals do not record that time, so it is assumed to be one
- * request timeout ago.
+ * Determines the probable cause of a proposal's timeout. It checks whether the leader has failed or
+ * a connection has broken since the proposal was made. Proposals have no timestamp, so each is
+ * assumed to be one request timeout old.
  */
 @ThreadSafe
 public final class TimeoutClassifier {

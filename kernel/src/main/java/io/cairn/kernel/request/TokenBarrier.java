@@ -12,8 +12,8 @@ import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets clients use a token on every member right after it was issued. It waits if this member has
- * not yet applied the entry that issued the token.
+ * Lets clients use a newly issued token on every member at once. Authentication waits until this
+ * member has applied the entry that issued the token.
  */
 @ThreadSafe
 public final class TokenBarrier implements Authenticator {

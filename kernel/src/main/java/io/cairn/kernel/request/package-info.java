@@ -3,7 +3,7 @@
  * The code that all services share: proposing commands, read barriers, and the checks that precede
  * both.
  *
- * <p>Knows commands and published state, and no particular request. Start at {@link
+ * <p>This package knows commands and published state, but no particular request. Start at {@link
  * io.cairn.kernel.request.Proposer} for writes, {@link io.cairn.kernel.request.ReadBarrier} for
  * reads.
  */

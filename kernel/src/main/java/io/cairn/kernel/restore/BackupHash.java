@@ -20,7 +20,8 @@ import java.io.IOException;
 public record BackupHash(int hash, long hashRevision, long compactRevision) {
 
   /**
-   * Reads the history twice; needs as much off-heap memory as a member's key index.
+   * Computes the hash. This reads the history twice, and needs as much off-heap memory as a
+   * member's key index.
    *
    * @param wanted the revision up to which records are hashed; 0 for the newest
    * @throws StoreException if the backup ends before {@code wanted}, or was compacted beyond it

@@ -14,8 +14,8 @@ import io.cairn.spi.store.KeyValueFormat;
 import java.io.IOException;
 
 /**
- * The records of a backup in revision order. Each record is validated, and rejected if no member
- * could have written it.
+ * The records of a backup in revision order. Each record is validated, and accepted only if a
+ * member could have written it.
  *
  * <p>A record without content is the marker that etcdutl writes for {@code --bump-revision}: it
  * counts as a revision but has no key, so it is skipped.
@@ -118,7 +118,7 @@ final class HistoryEntries {
     return entries.value();
   }
 
-  /** The newest revision so far, 1 before the first one. */
+  /** The newest revision read so far; 1 before the first record. */
   long newest() {
     return newest;
   }

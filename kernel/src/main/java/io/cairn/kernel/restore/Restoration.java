@@ -29,13 +29,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a backup into the rows of an engine. It runs twice: the first pass checks everything and
- * writes nothing, the second one writes to an engine; the digests of both must agree.
+ * Converts a backup into the rows of an engine. The first pass checks everything and writes
+ * nothing. The second pass writes to an engine. The digests of both passes must agree.
  *
- * <p>It restores the leases, the alarms, and the history of keys, including each key's revisions,
+ * <p>This class restores the leases, the alarms, and the history of keys, including each key's
+ * revisions,
  * version and lease. The members are the founders of the new cluster.
  *
- * <p><b>Blocking.</b> As long as it takes to read and write everything. <b>Failure.</b> {@link
+ * <p><b>Blocking.</b> A pass blocks until everything has been read and written. <b>Failure.</b>
+ * {@link
  * BackupException} for invalid content; {@link io.cairn.spi.storage.StorageException} from the
  * engine.
  */
@@ -80,8 +82,9 @@ public final class Restoration {
    * Restores {@code backup}.
    *
    * @param founders the entries with which the log of the new cluster begins
-   * @param bump the number to add to the revision. Unless it is 0, all revisions up to the result
-   *     are marked as compacted, so that no watcher confuses new revisions with those it has seen
+   * @param bump the number to add to the revision. If it is nonzero, all revisions up to the bumped
+   * revision are marked as compacted. This keeps watchers from confusing new revisions with
+   * revisions that they have already seen
    */
   public Restoration(Backup backup, List<ConfigurationChange> founders, long bump) {
     this(new BackupSource(backup), founders, bump);

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 /** The content that a {@link Restoration} writes. Each method may be called several times. */
 @OnLane("caller")
 public interface RestoreSource {
-  /** Passes the key and the content of each record in order, and returns the newest revision. */
+  /** Passes the key and the content of each record to {@code sink} in order, and returns the newest
+   * revision. */
   long history(BiConsumer<Bytes, Bytes> sink) throws IOException;
 
   /** The oldest readable revision, or -1 if there never was a compaction. */
@@ -23,7 +24,7 @@ public interface RestoreSource {
   /** The revision up to which compacted records have been removed from the history, or -1. */
   long compacted();
 
-  /** Passes the leases in the order of their rows. The grant index is ignored. */
+  /** Passes the leases to {@code sink} in the order of their rows. The grant index is ignored. */
   void leases(Consumer<LeaseRegistry.Lease> sink) throws IOException;
 
   /** The rows of access control. */

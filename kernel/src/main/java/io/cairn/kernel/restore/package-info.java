@@ -3,8 +3,10 @@
  * Restores a backup for the members of a new cluster. This package interprets the buckets of an
  * etcd database and converts them to the rows of an engine.
  *
- * <p>A restored member is like one that has received a snapshot from another member. Its applied
- * index is that of the last entry that adds a founder, and its log begins after it, so members that
+ * <p>A restored member resembles a member that has received a snapshot from another member. Its
+ * applied
+ * index is that of the last entry that adds a founder. Its log begins after that entry, so members
+ * that
  * join later receive a snapshot. All founders must have the same content, and their logs cannot
  * prove that. So the cluster's id is derived from the content ({@link
  * io.cairn.kernel.cluster.MemberIds#ofRestoredCluster}).

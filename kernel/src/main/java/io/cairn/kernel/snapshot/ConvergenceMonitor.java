@@ -27,7 +27,7 @@ final class ConvergenceMonitor {
   /**
    * Called when a part of {@code length} bytes has been sent.
    *
-   * @param last the revision of the last record in it
+   * @param last the revision of the last record in the part
    * @param revision the current revision of the state
    */
   void sent(long length, long last, long revision) {

@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends snapshots of this member's state, and receives those of others into the {@link NextEngine}.
+ * Sends snapshots of this member's state, and receives other members' snapshots into the {@link
+ * NextEngine}.
  */
 @OnLane("snapshot")
 public final class EngineSnapshots implements Snapshots, Destination, AutoCloseable {
@@ -53,7 +54,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
    *
    * @param committed the committed index that this member knows
    * @param background removes the leftover data of incoming transfers that will not be resumed
-   * @param whenDamaged receives the damage that sending finds in this member's state
+   * @param whenDamaged receives any damage that is found in this member's state while a snapshot is
+   * sent
    */
   public EngineSnapshots(
       long cluster,
@@ -77,7 +79,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   }
 
   /**
-   * Looks for leftover data of a transfer from the member's previous run; to be called once
+   * Looks for leftover data of a transfer from the member's previous run. Call it once
    * consensus has recovered its log.
    */
   public void start() {
@@ -116,7 +118,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
         this, received -> install(machine, received), opened.engine(), opened.progress());
   }
 
-  /** Refuses to send further snapshots, because the member's state is wrong; any thread. */
+  /** Refuses to send further snapshots, because the member's state is wrong. Any thread may call
+   * this method. */
   public void distrust() {
     isDistrusted = true;
   }

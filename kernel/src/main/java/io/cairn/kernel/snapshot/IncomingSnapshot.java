@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives a snapshot from another member into the next engine, alongside the one in use.
+ * Receives a snapshot from another member into the next engine, alongside the engine in use.
  *
  * <p>Each part is one commit, which also updates a row with the progress of the transfer. After a
  * crash an engine shows a prefix of the commits (S4), so that row always matches the records.
@@ -366,7 +366,8 @@ final class IncomingSnapshot implements SnapshotSink {
     }
   }
 
-  /** The progress of the transfer in {@code engine}; null if its content cannot be used. */
+  /** The progress of the transfer in {@code engine}; null if the engine's content cannot be used.
+   */
   static @Nullable ResumePoint progressOf(StorageEngine engine, long cluster) {
     try (StorageView view = engine.view()) {
       @Nullable Bytes[] row = new Bytes[1];

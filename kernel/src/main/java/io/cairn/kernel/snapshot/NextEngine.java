@@ -57,9 +57,9 @@ final class NextEngine {
 
   /**
    * The commit index at the start of the last interrupted transfer; {@link #NONE} if no such
-   * transfer has left data. A member that still needs a snapshot commits no later entry, so a later
-   * entry shows that the data is obsolete. Written by the lanes that open and remove that data, and
-   * by the apply lane, which compares it with each published state.
+   * transfer has left data. If the member commits a later entry, it no longer needs a snapshot, and
+   * the leftover data is obsolete. Written by the lanes that open and remove that data, and by the
+   * apply lane. The apply lane compares this index with each published state.
    */
   private final AtomicLong remainsSince = new AtomicLong(NONE);
 
@@ -104,7 +104,7 @@ final class NextEngine {
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
   /**
-   * Looks for leftover data of a transfer from the member's previous run; to be called once
+   * Looks for leftover data of a transfer from the member's previous run. Call it once
    * consensus has recovered its log.
    */
   void start() {

@@ -112,7 +112,7 @@ final class PartFormat {
   /**
    * A cursor over the kind and fields of a part.
    *
-   * @throws IllegalArgumentException if the checksum shows that it is damaged
+   * @throws IllegalArgumentException if the checksum shows that the part is damaged
    */
   static WireCursor open(Bytes part) {
     int length = part.length() - PartWriter.CHECKSUM_BYTES;

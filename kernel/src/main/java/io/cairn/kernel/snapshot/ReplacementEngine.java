@@ -11,8 +11,8 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageEngine;
 
 /**
- * Receives a snapshot in place of an engine that is not open. Installing it only changes the data
- * directory; the member uses the new engine at its next start.
+ * Receives a snapshot to replace an engine that is not open. Installing the snapshot changes only
+ * the data directory. The member uses the new engine at its next start.
  */
 @OnLane("snapshot")
 public final class ReplacementEngine implements Destination, AutoCloseable {

@@ -28,7 +28,7 @@ record ResumePoint(long cluster, long sender, long compactRevision, long revisio
         .finish();
   }
 
-  /** Decodes; null for empty bytes, and for bytes that are damaged or of another version. */
+  /** Decodes a resume point. Returns null if the bytes are empty, damaged or of another version. */
   static @Nullable ResumePoint decode(Bytes encoded) {
     if (encoded.isEmpty()) {
       return null;
@@ -51,7 +51,8 @@ record ResumePoint(long cluster, long sender, long compactRevision, long revisio
   }
 
   /**
-   * Whether {@code sender}, whose engine holds {@code numbers}, can resume here. The package
+   * Whether member {@code self}, whose engine holds {@code numbers}, can resume sending from this
+   * point. The package
    * description explains the conditions.
    */
   boolean fits(long ownCluster, long self, StoredNumbers numbers) {

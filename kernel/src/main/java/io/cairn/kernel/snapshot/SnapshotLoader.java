@@ -21,11 +21,13 @@ import java.util.List;
  * Builds the index, leases and members from an engine while the engine is still being filled.
  * Reading the whole store only at the end would occupy a processor for seconds.
  *
- * <p>It reads everything that was stored, and compares it with the sender's count and hash.
+ * <p>The loader reads back everything that was stored, and verifies it against the sender's count
+ * and hash.
  */
 @OnLane("snapshot")
 final class SnapshotLoader implements AutoCloseable {
-  /** The bytes read after each part: more than a part holds, so that reading catches up. */
+  /** The number of bytes to read after each part. It exceeds the size of a part, so that the loader
+   * catches up. */
   private static final long READ_BYTES = 1 << 20;
 
   private final StorageEngine engine;
@@ -46,7 +48,8 @@ final class SnapshotLoader implements AutoCloseable {
     this.recovery = new Recovery(engine, index, registries, List.of());
   }
 
-  /** Reads some of the records before {@code until}, all of which have arrived. */
+  /** Reads the next batch of records before {@code until}. Every record before {@code until} must
+   * already have arrived. */
   void readAhead(Bytes until) {
     recovery.readAhead(until, Scale.bytes(READ_BYTES), check::add);
   }

@@ -38,7 +38,8 @@ public final class SnapshotReader {
   private RevisionKey at = new RevisionKey(0, 0, false);
   private Bytes record = Bytes.EMPTY;
 
-  /** The first of the later parts that has not been read, positioned after its kind. */
+  /** A cursor over the first unread part that follows the records. It is positioned after the
+   * part's kind. */
   private WireCursor later = new WireCursor(Bytes.EMPTY);
 
   private long laterKind;
@@ -115,7 +116,8 @@ public final class SnapshotReader {
   }
 
   /**
-   * Reads the rest after the last record, and compares the records with the sender's count and
+   * Reads the parts that follow the last record, and compares the records with the sender's count
+   * and
    * hash.
    *
    * @param rows receives the rows of the small tables

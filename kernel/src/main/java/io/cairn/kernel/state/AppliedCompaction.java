@@ -16,8 +16,8 @@ public record AppliedCompaction(long former, long revision, StateStore store) {
   @FunctionalInterface
   public interface Witness {
     /**
-     * Returns a stage that delays the freeing of records. No record above {@link #former} is freed
-     * before the stage has completed, normally or not.
+     * Returns a stage that delays the freeing of records. Records above {@link #former} are freed
+     * only after the stage has completed, normally or exceptionally.
      */
     CompletableFuture<?> beforeFreeing(AppliedCompaction compaction);
   }

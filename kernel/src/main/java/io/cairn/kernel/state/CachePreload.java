@@ -9,7 +9,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.function.BiConsumer;
 
 /**
- * Keeps the records that recovery reads in the value cache, so that a restarted member serves its
+ * Warms the value cache with the records that recovery reads, so that a restarted member serves its
  * first reads from memory.
  *
  * <p>This is done only for a store that fits into the cache. Recovery does not know which records
@@ -23,7 +23,8 @@ public final class CachePreload implements BiConsumer<Bytes, Bytes> {
   // more records.
   private volatile boolean isLoading;
 
-  /** Fills {@code cache}, which is empty, with the records of {@code engine} if they fit. */
+  /** Fills {@code cache} with the records of {@code engine} if they fit. The cache must be empty.
+   */
   public CachePreload(StorageEngine engine, ValueCache cache) {
     this.cache = cache;
     this.isLoading = engine.size().inUseBytes() <= cache.budgetBytes();

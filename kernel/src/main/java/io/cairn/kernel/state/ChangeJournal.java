@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the recent changes that leave no record in the history of keys: leases, users and
- * roles, the compact revision, and the times of entries. The archiver needs them to make every
+ * roles, the compact revision, and the times of entries. The archiver needs these changes to make
+ * every
  * revision restorable. Followers keep the journal too, so that a new leader can continue the
  * archive.
  *
@@ -112,7 +113,7 @@ public final class ChangeJournal {
    * The first changes after the entry {@code index}, in order. The newest ones may not be published
    * yet.
    *
-   * @return nothing if some of them have been dropped or were never recorded
+   * @return nothing if some of the requested changes have been dropped or were never recorded
    */
   public synchronized Optional<List<Change>> findAfter(long index, int countMax) {
     if (index < startIndex) {

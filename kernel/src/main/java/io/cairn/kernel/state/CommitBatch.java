@@ -17,9 +17,10 @@ import java.util.function.Supplier;
 /**
  * The mutations of one commit to the engine.
  *
- * <p>A record stays in the recent log until the engine reads its mutation from this list; only then
- * is it copied and prefixed with its checksum. Copies that were made in advance would be megabytes
- * of young objects, which every garbage collection during the commit would move while the process
+ * <p>A record stays in the recent log until the engine reads the record's mutation from this list.
+ * Only then is the record copied and prefixed with its checksum. Copying in advance would create
+ * megabytes of young objects. Every garbage collection during the commit would move them while the
+ * process
  * is paused.
  */
 @OnLane("owner")

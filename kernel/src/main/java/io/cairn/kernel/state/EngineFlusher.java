@@ -27,16 +27,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Flushes published state to the engine, many batches of entries per commit.
  *
- * <p>The committed data is always a prefix: the records of whole entries together with the changes
- * of the small tables and the applied index that belong to them. Only an entry that is too large
- * for one commit is split, and an entry that is too large for the heap is committed in part before
- * it has ended ({@link #flushAhead}). Such records lie beyond the stored revision: scans of the
+ * <p>The committed data is always a prefix of the applied entries. It includes their records, their
+ * changes to the small tables, and the matching applied index. There are two exceptions. An entry
+ * that is too large for one commit is split. An entry that is too large for the heap is partly
+ * committed while it is still being applied ({@link #flushAhead}). Such records lie beyond the
+ * stored revision: scans of the
  * engine end before them, and recovery removes them. A durability barrier is issued once enough
- * bytes have been written to the engine or the consensus log to justify its cost. Only then may the
+ * bytes have been written to the engine or the consensus log to justify the barrier's cost. Only
+ * then may the
  * log be truncated. A start after a crash reads the entries after the last barrier into memory.
  *
- * <p>A state is held back until the consensus log durably has its entries ({@link #logged}), so the
- * engine is never ahead of the log. Its records may be committed earlier, like those of a large
+ * <p>A state is held back until its entries are durable in the consensus log ({@link #logged}), so
+ * the
+ * engine is never ahead of the log. The state's records may be committed earlier, like those of a
+ * large
  * entry.
  *
  * <p><b>Threads.</b> {@link #submit}, {@link #makeRoom} and {@link #flushAhead} are called by the
@@ -64,14 +68,14 @@ public final class EngineFlusher implements FlushedEngine {
   private final KernelOptions.Flush options;
   private final Consumer<StorageException.Damaged> whenDamaged;
 
-  // Guarded by `queue`: the units in order of publication, the callers that wait for them, and
-  // their size.
+  // Guarded by `queue`: the units in order of publication, the callers that wait for them, and the
+  // total size of the units.
   private final ArrayDeque<FlushUnit> queue = new ArrayDeque<>();
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private long submitted;
   private long queuedOperations;
-  // Written under the lock of the queue, read by the publishing lane without it: a stale value only
-  // delays a commit.
+  // Written under the queue's lock. The publishing lane reads this field without the lock, because
+  // a stale value only delays a commit.
   private volatile long queuedMutationBytes;
   private boolean isFlushRequested;
   private boolean timed;
@@ -83,7 +87,8 @@ public final class EngineFlusher implements FlushedEngine {
   /** Whether the latest commit has left units in the queue, because they are not logged yet. */
   private boolean isHoldingBack;
 
-  // Guarded by `commits`, which is held during engine calls and never taken under `queue`.
+  // Guarded by `commits`. That lock is held during engine calls, and must not be acquired while
+  // `queue` is held.
   private final Object commits = new Object();
   private StorageEngine engine;
   private long committedIndex;
@@ -101,7 +106,7 @@ public final class EngineFlusher implements FlushedEngine {
   private volatile long barrierCount;
 
   /**
-   * Starts from the published state, which its store holds completely.
+   * Starts from the published state. That state must already be completely in its store.
    *
    * @param whenDamaged receives the damage that readers of the engine report
    */
@@ -132,7 +137,7 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Queues a published state for the engine. The list belongs to the flusher from now on.
+   * Queues a published state for the engine. The flusher takes ownership of {@code mutations}.
    *
    * @param commandBytes the size of the commands that have led from the previous state to this one
    */
@@ -146,7 +151,8 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Adds a unit to the size of the queue, or subtracts it. The caller holds the queue's lock. */
+  /** Adds the size of a unit to the queue's size, or subtracts it. The caller holds the queue's
+   * lock. */
   @SuppressWarnings("NonAtomicVolatileUpdate")
   private void count(FlushUnit unit, int sign) {
     queuedOperations += sign * unit.operations();
@@ -201,8 +207,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Commits on the calling lane the states that are published and logged, and then all further
-   * records of {@code unpublished}.
+   * Commits the states that are published and logged, and then all further records of {@code
+   * unpublished}. The commits run on the calling lane.
    */
   @OnLane("apply")
   public void flushAhead(RecentView unpublished) {
@@ -223,13 +229,14 @@ public final class EngineFlusher implements FlushedEngine {
       }
     }
     // Futures that wait for a flush are not completed here. Their callers have woken the flush
-    // lane, which completes them.
+    // lane, which completes the futures.
   }
 
   /**
    * Schedules a barrier in five seconds, unless another barrier comes first. So there is at most
-   * one additional barrier in that time. It is called after a compaction: deletions are too small
-   * to reach the byte threshold of a barrier, but an engine that frees space by merging files can
+   * one additional barrier in that time. This method is called after a compaction, because
+   * deletions are too small to reach the byte threshold for a barrier. The barrier is needed
+   * because an engine that frees space by merging files can
    * start only after the deletions are in a file.
    */
   public void scheduleBarrier() {
@@ -290,7 +297,8 @@ public final class EngineFlusher implements FlushedEngine {
    * are not committed yet are already part of the snapshot and are dropped. After this returns,
    * there are no commits to the former engine.
    *
-   * @param installed creates the state, whose store holds it durably; the recent log is empty then
+   * @param installed creates the new state, which must be durable in its store and have an empty
+   * recent log
    * @return the argument for {@link #installed} after the state has been published
    */
   @OnLane("apply")

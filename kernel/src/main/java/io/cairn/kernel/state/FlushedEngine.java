@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 public interface FlushedEngine {
   /**
    * Flushes without delay. The future completes on the flush lane once everything that was
-   * published before the call is committed, so that a view opened afterwards contains it.
+   * published before the call is committed. A view that is opened afterwards contains all that
+   * data.
    */
   CompletableFuture<Void> flush();
 
@@ -22,8 +23,9 @@ public interface FlushedEngine {
   long durableIndex();
 
   /**
-   * Reports a damaged record that a reader of the engine has found, before its request fails: the
-   * member leaves service if its cluster can do without it. Any thread.
+   * Reports a damaged record. A reader of the engine calls this method, on any thread, before it
+   * fails its request. The member then leaves service if the rest of the cluster can continue
+   * without the member.
    */
   void damaged(StorageException.Damaged damage);
 }

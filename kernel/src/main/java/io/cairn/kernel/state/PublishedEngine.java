@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine of the currently published state, for views, sizes and reclaiming; only the flusher
- * commits. A view stays with the engine that opened it.
+ * Delegates to the engine of the currently published state. It is used to open views, query sizes
+ * and reclaim space; only the flusher commits. A view stays bound to the engine that opened it.
  */
 @ThreadSafe
 public final class PublishedEngine implements StorageEngine {

@@ -21,10 +21,10 @@ public interface RecordReader {
    * lanes may call it.
    *
    * @param mains main revisions, of which the first {@code count} are read
-   * @param subs the sub revisions that belong to them
+   * @param subs the corresponding sub revisions
    * @param into receives the records; an element stays null if a compaction has removed the record
-   * @throws io.cairn.spi.storage.StorageException.Damaged if a record is damaged, or missing though
-   *     no compaction can have removed it
+   * @throws io.cairn.spi.storage.StorageException.Damaged if a record is damaged, or is missing for
+   * a reason other than compaction
    */
   default void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     var _ = readWithin(Long.MAX_VALUE, mains, subs, count, into);
@@ -33,7 +33,7 @@ public interface RecordReader {
   /**
    * Works like {@link #read}, but copies at most {@code bytesMax} bytes of records.
    *
-   * @return false if the records are larger, and {@code into} is incomplete
+   * @return false if the records exceed that size; {@code into} is then incomplete
    */
   boolean readWithin(long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 }

@@ -10,17 +10,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The revisions that responses in progress are reading. Compaction refuses new reads of them at
- * once, but frees their records only when those responses have ended.
+ * The revisions that responses in progress are reading. Compaction refuses new reads of these
+ * revisions at once, but frees their records only when those responses have ended.
  *
  * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So once a
- * response's revision has been compacted, the response keeps it for {@link #HELD_MILLIS_MAX}, or
- * until {@code heldBytesMax} bytes have been written since. Then the pin is revoked, and the next
+ * response's revision has been compacted, the response keeps its pin for {@link #HELD_MILLIS_MAX},
+ * or
+ * until {@code heldBytesMax} bytes have been written, whichever comes first. Then the pin is
+ * revoked, and the next
  * part of the response is refused as compacted.
  */
 @ThreadSafe
 public final class RevisionPins {
-  /** How long a response may keep its revision pinned after a compaction has passed it. */
+  /** How long a response may keep its revision pinned after that revision has been compacted. */
   public static final long HELD_MILLIS_MAX = 120_000;
 
   private static final long HELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(HELD_MILLIS_MAX);
@@ -29,7 +31,7 @@ public final class RevisionPins {
   @FunctionalInterface
   public interface TimeLimit {
     /**
-     * Returns the limit, without blocking. {@code awaited} says that a client is waiting for the
+     * Returns the limit, without blocking. {@code awaited} is true if a client is waiting for the
      * compaction.
      */
     long nanos(boolean awaited);
@@ -56,7 +58,7 @@ public final class RevisionPins {
   /**
    * Keeps {@code revision} readable until the pin is closed or revoked.
    *
-   * @throws StoreException if it has been compacted already
+   * @throws StoreException if the revision has been compacted already
    */
   public Pin pin(long revision) {
     Pin pin = new Pin(revision, _ -> HELD_NANOS_MAX);
@@ -100,7 +102,8 @@ public final class RevisionPins {
     return freeable(compactRevision, false);
   }
 
-  /** Like {@link #freeable(long)}; {@code awaited} says that a client waits for the compaction. */
+  /** Like {@link #freeable(long)}; {@code awaited} is true if a client is waiting for the
+   * compaction. */
   public synchronized long freeable(long compactRevision, boolean awaited) {
     long now = time.nanos();
     long written = statePublisher.state().recent().end();
@@ -119,7 +122,7 @@ public final class RevisionPins {
     });
   }
 
-  /** A revision that stays readable. Closing it again does nothing. */
+  /** Keeps a revision readable. Closing a pin is idempotent. */
   public final class Pin implements AutoCloseable {
     private final TimeLimit limit;
 
@@ -133,8 +136,8 @@ public final class RevisionPins {
     private long overtakenNanos;
     private long overtakenWritten;
 
-    // Written under the lock of RevisionPins before any record is freed. The reader checks it after
-    // taking the state that it reads, so the result holds for that state.
+    // Written under the lock of RevisionPins before any record is freed. A reader first obtains its
+    // state and then checks this flag, so the result holds for that state.
     private volatile boolean kept = true;
 
     private Pin(long revision, TimeLimit limit) {
@@ -164,7 +167,8 @@ public final class RevisionPins {
     }
 
     /**
-     * Moves the pin to a later revision. Its time and byte limits are reset once it no longer holds
+     * Moves the pin to a later revision. The pin's time and byte limits are reset once it no longer
+     * holds
      * back a compaction.
      */
     public void advance(long to) {

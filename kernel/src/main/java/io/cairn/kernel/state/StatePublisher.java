@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Publishes the state after each applied batch.
  *
- * <p>{@link #publish} is called by the apply lane alone. Listeners run there after the state is
+ * <p>{@link #publish} is called by the apply lane alone. Listeners run on that lane after the state
+ * is
  * visible and before responses are sent, so they must be short.
  */
 @ThreadSafe
@@ -100,8 +101,9 @@ public final class StatePublisher {
   }
 
   /**
-   * Runs {@code action} with a state that has applied {@code index}: at once on this thread if
-   * there is one, otherwise later on the apply lane. The action must be short.
+   * Runs {@code action} with a state in which {@code index} is applied. If the index is already
+   * applied, the action runs at once on this thread. Otherwise it runs later on the apply lane. The
+   * action must be short.
    */
   public void whenApplied(long index, Consumer<State> action) {
     whenApplied(index, () -> false, action);
@@ -117,9 +119,9 @@ public final class StatePublisher {
 
   /**
    * Runs {@code action} once {@code index} is applied, unless the caller gives up. Once {@code
-   * ended} holds, {@code dropped} may run instead of the action, on any thread. A member can lag
-   * for hours, for example while it receives a snapshot, and clients that time out and retry would
-   * fill its memory.
+   * ended} holds, {@code dropped} may run instead of the action, on any thread. Abandoned actions
+   * are dropped because a member can lag for hours, for example while it receives a snapshot.
+   * Clients that time out and retry would otherwise fill the member's memory.
    */
   public void whenApplied(
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {

@@ -16,15 +16,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine and the key index that hold a state, and all later states that result from applying
- * entries to it.
+ * The engine and the key index that hold a state. All later states that result from applying
+ * entries share the same store.
  *
  * <p>Every {@link State} names its store, which holds everything that the state shows. A snapshot
  * from another member has a new store; the former store is retired ({@link #retire}), and closed
  * after its last use.
  *
- * <p><b>Threads.</b> Any, except {@link #retire}. A retired store refuses new uses. A newer state
- * has been published by then, which the caller uses instead.
+ * <p><b>Threads.</b> Any thread may call the methods other than {@link #retire}. A retired store
+ * refuses new uses. A newer state
+ * has been published by then, and the caller uses that state instead.
  */
 @ThreadSafe
 public final class StateStore {
@@ -75,7 +76,7 @@ public final class StateStore {
     }
   }
 
-  /** Keeps the engine open until {@link #release}; false if it is retired. */
+  /** Keeps the engine open until {@link #release}. Returns false if the store is retired. */
   boolean tryUse() {
     while (true) {
       int now = uses.get();
@@ -93,7 +94,7 @@ public final class StateStore {
     uses.decrementAndGet();
   }
 
-  /** Refuses new uses from now on. A state of another store has been published before. */
+  /** Refuses new uses from now on. A state of another store must already have been published. */
   @OnLane("apply")
   public void retire() {
     index.retire();

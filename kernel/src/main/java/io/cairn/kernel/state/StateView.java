@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * alive all index pages that the writer replaces meanwhile.
  *
  * @param state the state
- * @param keys its keys; may be read at every revision from the state's compact revision on
+ * @param keys the state's keys, which may be read at every revision from the state's compact
+ * revision on
  */
 public record StateView(State state, IndexView keys) implements AutoCloseable {
 

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The numbers in the engine's table {@code meta}. They are committed together with the data they
- * describe, so in a view they always match it.
+ * describe, so the numbers and the data in a view always match.
  *
  * @param appliedIndex the last applied entry
  * @param appliedTerm that entry's term
@@ -28,8 +28,8 @@ public record StoredNumbers(
           Tables.COMPACTED);
 
   /**
-   * Reads the stored numbers from {@code view}. If there are none, it returns those of an empty
-   * store.
+   * Reads the stored numbers from {@code view}. Returns the numbers of an empty store if none are
+   * stored.
    */
   public static StoredNumbers of(StorageView view) {
     long[] found = {0, 0, 1, -1, -1};

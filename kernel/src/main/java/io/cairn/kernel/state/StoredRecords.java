@@ -29,8 +29,7 @@ public final class StoredRecords implements RecordReader {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
   /**
-   * A read counts as a scan if it misses at least this many records, and these misses are nearly
-   * all of the records that it requests.
+   * A read counts as a scan if it has at least this many cache misses and almost no cache hits.
    */
   private static final int SCAN_MISSES_MIN = 32;
 
@@ -141,9 +140,9 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Checks that no record is missing without a reason. Only a compaction removes records, and its
-   * revision is published before it removes any. Unpublished records are not checked, because only
-   * the apply lane reads them, and it looks for them separately.
+   * Checks that compaction accounts for every missing record. Only a compaction removes records,
+   * and it publishes its revision first. Unpublished records are not checked, because only the
+   * apply lane reads them, using a separate lookup.
    */
   private void checkNoneMissing(List<Miss> misses, @Nullable Bytes[] found) {
     State state = statePublisher.state();
@@ -164,8 +163,8 @@ public final class StoredRecords implements RecordReader {
   /**
    * Whether the records of a read may evict others. A scan that is larger than the cache would
    * evict all records that other reads use, and the eviction would cost about as much as the scan
-   * itself. So only some parts of a scan go into a full cache; records that are read repeatedly get
-   * there after a few reads.
+   * itself. So only some parts of a scan go into a full cache; records that are read repeatedly are
+   * cached after a few reads.
    */
   private boolean isWorthEvicting(int misses, int count) {
     return misses < Math.max(Scale.count(SCAN_MISSES_MIN), count - count / 8)

@@ -27,7 +27,7 @@ public final class Tables {
   /** Store-wide numbers, under the keys below. Each value is 8 bytes, big endian. */
   public static final Table META = new Table("meta", KeyOrder.ANY);
 
-  /** Every table, in the fixed order in which engines are opened. */
+  /** All tables, in the fixed order that is used to open an engine. */
   public static final List<Table> ALL = List.of(REVISIONS, LEASES, AUTH, MEMBERS, ALARMS, META);
 
   /** The last entry applied to the engine. */
@@ -47,7 +47,7 @@ public final class Tables {
 
   /**
    * The compact revision up to which this member has deleted records. It differs between members,
-   * so applying never reads it.
+   * so the state machine never reads it.
    */
   public static final Bytes COMPACTED = Bytes.utf8("compacted");
 
@@ -56,7 +56,7 @@ public final class Tables {
 
   /**
    * The id of the cluster's timeline in an archive. Members of older releases do not store it, so
-   * applying never reads it.
+   * the state machine never reads it.
    */
   public static final Bytes ARCHIVE_TIMELINE = Bytes.utf8("archive-timeline");
 

@@ -2,8 +2,9 @@
 /**
  * The published state, its flushing to the engine, and its recovery.
  *
- * <p>Applying publishes immutable states through one field; a dedicated lane commits them to the
- * engine, many entries per batch; recovery rebuilds the newest one that the engine holds. This
+ * <p>The apply lane publishes immutable states through one field. A dedicated lane commits them to
+ * the
+ * engine, many entries per batch. Recovery rebuilds the newest state that the engine holds. This
  * package knows nothing of requests. Start at {@link io.cairn.kernel.state.StatePublisher}.
  */
 @NullMarked

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the events of one response, revision by revision.
  *
- * <p>A response ends with a whole revision: after {@link #REVISIONS_MAX} revisions, or before the
- * revision that would make it larger than {@link #BYTES_MAX}. A single larger revision is one
- * response. If the watcher allows fragments, that revision is split as in etcd: each fragment takes
+ * <p>A response ends at a revision boundary: after {@link #REVISIONS_MAX} revisions, or before the
+ * revision that would make the response larger than {@link #BYTES_MAX}. A single larger revision
+ * gets a response of its own. If the watcher allows fragments, that revision is split as in etcd:
+ * each fragment takes
  * at least one event, and takes more while its encoded size stays below the threshold. A revision
  * larger than {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion of many keys, with
  * their previous values, can be larger than the heap.
@@ -25,8 +26,7 @@ final class BatchBuilder {
   static final int BYTES_MAX = 1 << 20;
 
   /**
-   * The size limit of a revision that is sent in one response to a watcher that does not allow
-   * fragments.
+   * The size above which a revision is split even for a watcher that does not allow fragments.
    */
   static final int WHOLE_BYTES_MAX = 16 << 20;
 
@@ -80,7 +80,8 @@ final class BatchBuilder {
     this.fragmentBytes = fragmentBytes;
   }
 
-  /** Begins a response for {@code target} with change {@code fromSub} of revision {@code from}. */
+  /** Begins a response for {@code target}, starting at change {@code fromSub} of revision {@code
+   * from}. */
   void begin(Watcher target, long from, int fromSub) {
     watcher = target;
     runs = new EventRuns();
@@ -199,7 +200,7 @@ final class BatchBuilder {
     return new WatchBatch(runs.finish(), revision, next, nextSub, fragment, 0);
   }
 
-  /** Returns the collected events, when all revisions below {@code end} have been searched. */
+  /** Returns the collected events. All revisions below {@code end} must have been searched. */
   WatchBatch finishAt(long end) {
     return new WatchBatch(runs.finish(), revision, Math.max(next, end), nextSub, fragment, 0);
   }

@@ -21,15 +21,17 @@ import org.jspecify.annotations.Nullable;
  * Reads events for watchers on a dedicated lane, if the events are not in memory or reading them
  * would take too long on the stream's thread.
  *
- * <p>Each stream has at most one read in progress or waiting to be taken. It requests the next read
+ * <p>Each stream has at most one read in progress or waiting to be taken. A stream requests the
+ * next read
  * only when its client can take more, and joins the end of the queue each time. So all streams get
  * equal turns, however much they have to catch up on. Watchers that want the same events share the
  * reads ({@link SharedBatches}).
  *
  * <p>The total size of the results that streams have not yet consumed is limited. When a read
  * exceeds that limit, the lane waits until streams have consumed enough results. After {@link
- * #TAKEN_WITHIN_NANOS} it evicts the oldest batches, whose clients have probably stopped reading;
- * they are read again when their streams ask for them. Without the wait, many streams that take
+ * #TAKEN_WITHIN_NANOS} the lane evicts the oldest batches, whose clients have probably stopped
+ * reading. Evicted batches are read again when their streams ask for them. Without the wait, many
+ * streams that take
  * turns would each find their batch evicted.
  */
 @ThreadSafe
@@ -54,7 +56,8 @@ final class CatchUp {
   private final SharedBatches shared;
   private final long bytesMax;
   private final Object lock = new Object();
-  // Guarded by the lock, oldest first. At most one per stream, and there may be thousands.
+  // The waiting reads, oldest first; guarded by the lock. Each stream has at most one read here,
+  // but there may be thousands of streams.
   private final LinkedHashMap<Watcher, Reading> waiting = new LinkedHashMap<>();
   private final LinkedHashMap<Watcher, WatchBatch> held = new LinkedHashMap<>();
   private long heldBytes;

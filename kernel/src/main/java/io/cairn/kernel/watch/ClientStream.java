@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watch stream of one client, from its opening to its end. {@link StreamRequests} handles its
- * requests, {@link StreamDelivery} produces its messages.
+ * The watch stream of one client, from its opening to its end. {@link StreamRequests} handles the
+ * stream's requests, and {@link StreamDelivery} produces the stream's messages.
  *
  * <p>The stream, its watchers and its queued requests and responses are charged to the caller's
- * memory account. A watcher for which the account has no capacity left is refused.
+ * memory account. A new watcher is refused if the account is exhausted.
  *
  * <p><b>Threads.</b> Only the stream's own thread calls the methods, except for {@link #end},
  * {@link #nextTick} and the query methods at the end of the class. Other threads reach the stream
@@ -43,9 +43,9 @@ final class ClientStream implements WatchStream {
   private final StreamDelivery delivery;
   private final StreamRequests requests;
 
-  // Set once, by any thread; the stream's thread closes the stream when it sees it.
+  // Set once, by any thread. The stream's thread then closes the stream.
   private volatile @Nullable Reason ended;
-  // Set once, by the stream's thread; the hub's lane stops ticking when it sees it.
+  // Set once, by the stream's thread. The hub's lane then stops the stream's ticks.
   private volatile boolean closed;
   // Set by the hub's lane. Either nextTick() or close() cancels the tick, whichever runs second.
   private volatile Scheduler.@Nullable Cancellable nextTick;

@@ -24,7 +24,7 @@ final class EventBytes {
     return Bytes.of(out);
   }
 
-  /** One event (rule V3). */
+  /** Encodes one event (rule V3). */
   static Bytes event(boolean deletion, Bytes keyValue, Bytes previous) {
     int length = (deletion ? 2 : 0) + fieldSize(keyValue.length());
     if (!previous.isEmpty()) {
@@ -44,7 +44,7 @@ final class EventBytes {
     return Bytes.of(out);
   }
 
-  /** The size of a watch response without its events, including the mark of a fragment. */
+  /** The size of a watch response, excluding its events but including the fragment flag. */
   static int responseSize(ResponseHeader header, long watchId) {
     int inHeader =
         numberSize(header.clusterId())

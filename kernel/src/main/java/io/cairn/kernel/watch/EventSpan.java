@@ -5,7 +5,8 @@ package io.cairn.kernel.watch;
  * Locates the events of one message, so that they can be read again.
  *
  * @param watcher selects the events
- * @param noted the revisions with events for the watcher, if they are known; otherwise all are
+ * @param noted the revisions with events for the watcher, if they are known; otherwise all
+ * revisions are
  *     searched
  * @param from the first revision
  * @param fromSub the number of changes of that revision that earlier messages covered

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches published history for the events of one watcher: in memory on the stream's own thread,
- * or in memory and engine on the catch-up lane.
+ * Searches published history for the events of one watcher. The stream's own thread searches only
+ * memory. The catch-up lane searches both memory and the engine.
  */
 @ThreadSafe
 final class HistoryReader {
@@ -48,7 +48,7 @@ final class HistoryReader {
    * Searches the revisions from the watcher's next revision to {@code to}, or until the response is
    * full. Does not block.
    *
-   * @return null if the catch-up lane has to read some of them
+   * @return null if the catch-up lane has to read some of the revisions
    */
   @Nullable WatchBatch inMemory(Watcher watcher, long to, BatchBuilder builder) {
     long from = watcher.next;
@@ -72,17 +72,17 @@ final class HistoryReader {
   }
 
   /**
-   * Searches {@code revisions}, at least one, which are known to have events for the watcher. Does
+   * Searches a nonempty list of revisions that are known to have events for the watcher. Does
    * not block.
    *
-   * @return null if the catch-up lane has to read some of them
+   * @return null if the catch-up lane has to read some of the revisions
    */
   @Nullable WatchBatch inMemory(Watcher watcher, long[] revisions, BatchBuilder builder) {
     RecentView view = statePublisher.state().recent();
     builder.begin(watcher, revisions[0], watcher.nextSub);
     @Nullable RecentEvents events = null;
     for (long revision : revisions) {
-      // Consecutive revisions share a cursor, which is already on the next one.
+      // Reuse the cursor for consecutive revisions, because it is already on the next revision.
       if (events == null || !events.isOn() || events.main() != revision) {
         // The first revision is the oldest: if it is in memory, so are the others.
         RecentCursor cursor = view.from(revision);
@@ -111,8 +111,8 @@ final class HistoryReader {
    */
   WatchBatch anywhere(Watcher watcher, long from, int fromSub, long to, BatchBuilder builder) {
     builder.begin(watcher, from, fromSub);
-    // Records are in the engine before they leave the recent log, so no record is missed if the
-    // view of the recent log is taken before the engine's view.
+    // Take the view of the recent log before the view of the engine. Records reach the engine
+    // before they leave the recent log, so this order misses no record.
     RecentView view = statePublisher.state().recent();
     RecentCursor cursor = view.from(from);
     WatchBatch watchBatch;
@@ -141,8 +141,8 @@ final class HistoryReader {
    * Reads the events of a message again. May block.
    *
    * <p>A compaction since the first read matters only if it has removed some of the events, or
-   * previous values that they contain. Records never change, so such a removal is detected by the
-   * smaller size of the events.
+   * previous values that they contain. Records never change, so such a removal shows as a smaller
+   * total size of the events.
    *
    * @throws StoreException if compaction has removed something
    */
@@ -234,7 +234,8 @@ final class HistoryReader {
   /**
    * Returns an unfiltered range of the recent log, which all watchers of the whole key space share.
    *
-   * @return null if it is not completely in memory, or if it may have to be split into fragments
+   * @return null if the range is not completely in memory, or if it may have to be split into
+   * fragments
    */
   private static @Nullable WatchBatch unfiltered(
       RecentView view, long from, long upTo, long bytesMax, boolean mayFragment) {

@@ -12,7 +12,8 @@ interface PreviousRecords {
    * The encoded key-value of {@code key} as of the revision before {@code revision}.
    *
    * @param mayBlock whether the engine may be read
-   * @return empty if there was none, or if compaction has removed that revision; null if it is not
+   * @return empty if the key did not exist, or if compaction has removed that revision; null if the
+   * record is not
    *     in memory and the call may not block
    */
   @Nullable Bytes before(Bytes key, long revision, boolean mayBlock);

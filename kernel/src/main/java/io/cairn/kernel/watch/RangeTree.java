@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the ranges that contain a key: an interval tree, ordered by the start of ranges, in which
- * each node also stores the greatest range end in its subtree. Equal ranges share a node. The tree
+ * An interval tree that finds the ranges containing a key. The nodes are ordered by range start.
+ * Each node also stores the greatest range end in its subtree. Equal ranges share a node. The tree
  * is a treap that uses a hash of the range as priority, so its shape depends on its content alone.
  *
  * <p>Guarded by the hub's lock.

@@ -13,15 +13,15 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the requests of a stream in order while the caller of a request is being authenticated, or
- * while the stream is sending a sequence of messages that must not be interrupted by a response. It
- * also queues the responses to the requests until the stream sends them.
+ * Keeps the requests of a stream in order. Requests are queued while a caller is being
+ * authenticated, and while the stream sends a sequence of messages that no response may interrupt.
+ * This class also queues the responses until the stream sends them.
  */
 @OnLane("caller")
 final class RequestOrder {
   /**
-   * The limit on queued requests and on queued responses. The stream of a client that exceeds it is
-   * ended.
+   * The limit on queued requests and on queued responses. If a client exceeds the limit, its stream
+   * is closed.
    */
   static final int WAITING_MAX = 16_384;
 
@@ -48,7 +48,7 @@ final class RequestOrder {
     this.charge = charge;
   }
 
-  /** Runs {@code request} after the ones before it. */
+  /** Runs {@code request} after all earlier requests. */
   void inOrder(Runnable request) {
     if (awaited == null && !paused) {
       request.run();

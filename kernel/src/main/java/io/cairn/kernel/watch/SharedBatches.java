@@ -10,12 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest batches of the catch-up lane, kept for other watchers that want the same events.
+ * Caches the latest batches of the catch-up lane for other watchers that want the same events.
  *
  * <p>Watchers fall behind together: after a restart, or in a burst of writes. Reading the engine
  * for each of them would be slower than the writes, so the watchers would never catch up.
  *
- * <p>Watchers at different revisions share nothing at first. So a read ends where a kept batch
+ * <p>Watchers at different revisions share nothing at first. So a read ends where a cached batch
  * begins or ends, and from there on the watchers ask for the same batches.
  */
 @OnLane("watch-catch-up")
@@ -65,7 +65,8 @@ final class SharedBatches {
   }
 
   /**
-   * The last revision to read for {@code wanted}, so that its next read lines up with a kept batch.
+   * The last revision to read for {@code wanted}. It is chosen so that the watcher's next read
+   * lines up with a cached batch.
    */
   long lastToRead(Reading wanted) {
     long last = wanted.to();
@@ -78,7 +79,7 @@ final class SharedBatches {
     return last;
   }
 
-  /** Keeps {@code batch} if it consists of whole revisions. Returns the batch to send. */
+  /** Caches {@code batch} if it consists of whole revisions. Returns the batch to send. */
   WatchBatch add(Reading wanted, WatchBatch batch) {
     boolean isWhole = wanted.fromSub() == 0 && !batch.fragment() && batch.next() > wanted.from();
     if (!isWhole || batch.bytes() > Math.min(bytesMax, BatchBuilder.BYTES_MAX)) {

@@ -23,10 +23,11 @@ final class SharedEvents {
 
   private record Encoded(long main, int sub, WeakReference<byte[]> event) {}
 
-  /** Any thread may replace an entry; losing one costs another encoding. */
+  /** Any thread may replace an entry. A lost entry only causes its event to be encoded again. */
   private final AtomicReferenceArray<@Nullable Encoded> entries = new AtomicReferenceArray<>(SLOTS);
 
-  /** The event under the cursor with its previous key-value; null if it has to be encoded. */
+  /** Returns the encoded event under the cursor, including the previous key-value; null on a cache
+   * miss. */
   @Nullable Bytes find(EventCursor cursor) {
     Encoded entry = entries.get(slot(cursor));
     if (entry == null || entry.main != cursor.main() || entry.sub != cursor.sub()) {

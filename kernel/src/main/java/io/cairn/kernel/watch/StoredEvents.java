@@ -30,8 +30,9 @@ final class StoredEvents implements EventCursor {
   private Bytes keyValue = Bytes.EMPTY;
 
   /**
-   * A cursor on the first event of the revisions {@code from} to {@code to}, both inclusive,
-   * without the first {@code fromSub} changes of revision {@code from}.
+   * Opens a cursor over the events of the revisions {@code from} to {@code to}, both inclusive. The
+   * cursor skips the first {@code fromSub} changes of revision {@code from}, and starts on the next
+   * event.
    */
   StoredEvents(StorageEngine engine, long from, int fromSub, long to) {
     this.view = engine.view();
@@ -41,8 +42,9 @@ final class StoredEvents implements EventCursor {
   }
 
   /**
-   * A cursor on the first event of certain revisions, at least one, ascending, without the first
-   * {@code fromSub} changes of the first one.
+   * Opens a cursor over the events of {@code revisions}, which must be nonempty and ascending. The
+   * cursor skips the first {@code fromSub} changes of the first revision, and starts on the next
+   * event.
    */
   StoredEvents(StorageEngine engine, long[] revisions, int fromSub) {
     this.view = engine.view();

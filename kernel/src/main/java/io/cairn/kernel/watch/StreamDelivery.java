@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watchers of one stream, and the messages that it sends for them, one at a time: responses to
- * requests first, then events and progress notifications.
+ * Holds the watchers of one stream, and produces the stream's messages one at a time. Responses to
+ * requests come first, then events and progress notifications.
  */
 @OnLane("caller")
 final class StreamDelivery {
@@ -56,7 +56,8 @@ final class StreamDelivery {
   // interrupt the messages being sent.
 
   /**
-   * The watcher that has been sent only some fragments of a revision. The rest precedes all other
+   * The watcher that has been sent only some fragments of a revision. The remaining fragments
+   * precede all other
    * messages.
    */
   private @Nullable Watcher partlySent;
@@ -103,8 +104,8 @@ final class StreamDelivery {
   void add(Watcher watcher, long revision) {
     watchers.put(watcher.id, watcher);
     if (watcher.next > revision) {
-      // The watcher starts after the current revision, so it need not catch up. The hub queues its
-      // events, and a later compaction does not affect it.
+      // The watcher starts after the current revision, so it need not catch up. The hub queues the
+      // watcher's events, and a later compaction does not affect the watcher.
       return;
     }
     long compactRevision = statePublisher.state().compactRevision();
@@ -200,9 +201,9 @@ final class StreamDelivery {
         return null;
       }
     }
-    // Other threads wake the stream only after its queue was empty, and the queue may not be empty
-    // now, so the stream wakes itself. It continues after other streams have had their turn on the
-    // thread.
+    // The stream must wake itself, because its queue may not be empty. Other threads wake a stream
+    // only after its queue has been empty. The stream continues after other streams have had their
+    // turn on the thread.
     inbox.wake();
     return null;
   }
@@ -216,8 +217,8 @@ final class StreamDelivery {
   }
 
   /**
-   * Cancels a watcher whose next revision has been compacted. Its id stays in use until the client
-   * cancels it.
+   * Cancels a watcher whose next revision has been compacted. The id stays in use until the client
+   * also cancels the watcher.
    */
   private WatchMessage compacted(Watcher watcher, long compactRevision) {
     hub.remove(watcher);
@@ -226,7 +227,8 @@ final class StreamDelivery {
   }
 
   /**
-   * The next message for {@code watcher}, or null if it has none or its events have to be read.
+   * The next message for {@code watcher}, or null if there is no message or the events must be read
+   * first.
    *
    * @param first whether all other messages of the stream wait for this watcher
    * @param published the newest revision whose events may be sent
@@ -301,8 +303,8 @@ final class StreamDelivery {
     boolean isCurrent = upToDate && watcher.next <= notedUpTo + 1;
     if (watcher.progressDue && isCurrent && watcher.startRevision <= notedUpTo) {
       watcher.progressDue = false;
-      // A sweep ends with a notification for all watchers. This notification must not report a
-      // newer revision than that one.
+      // A sweep ends with a notification for all watchers. Until then, a notification for one
+      // watcher must not report a revision above the sweep's revision.
       long revision = sweep == null ? notedUpTo : Math.min(notedUpTo, sweep.revision());
       return new WatchMessage.Progress(memberStatus.header(revision), watcher.id);
     }
@@ -353,7 +355,8 @@ final class StreamDelivery {
     if (partlySent == watcher) {
       partlySent = null;
     }
-    // Drop the pending progress request. As after a compaction, the client has to repeat it.
+    // Drop the pending progress request. As after a compaction, the client has to repeat the
+    // request.
     sweep = null;
     resumeRequests();
   }

@@ -9,11 +9,13 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a stream's thread with the other threads: the queue of watchers that may have events to
+ * Connects a stream's thread with the other threads. The inbox guards the queue of watchers that
+ * may have events to
  * send, and the fields of {@link Watcher} that several threads use.
  *
- * <p>Everything is guarded by one lock, held for a few operations on arrays. Adding an item wakes
- * the stream, unless it was woken already since its queue was last empty. So while a client does
+ * <p>Everything is guarded by one lock, held for a few operations on arrays. Wake-ups are
+ * coalesced: after an added item has woken the stream, further items do not wake it until its queue
+ * has been empty. So while a client does
  * not read, its stream is not woken again, and only one revision number is stored per event.
  */
 @ThreadSafe
@@ -46,15 +48,15 @@ final class StreamInbox {
   private final ArrayDeque<Watcher> ready = new ArrayDeque<>();
   // Whether the stream has been woken and its queue has not been empty since.
   private boolean woken;
-  // Changed under the lock; the stream's thread reads them without it, before each message. If it
-  // misses a change, the thread that made the change sees that the queue was empty, and wakes the
-  // stream.
+  // These flags are changed under the lock. The stream's thread reads them without the lock before
+  // each message. If that read misses a change, the writing thread sees that the queue was empty,
+  // and wakes the stream.
   private volatile boolean ticked;
   private volatile boolean identified;
   private volatile boolean accessChanged;
   private boolean closed;
-  // The watcher of this stream for which the catch-up lane is reading events, or holds events that
-  // the stream has not yet consumed.
+  // The watcher with this stream's outstanding catch-up read. The read is either in progress, or
+  // finished but not yet consumed by the stream.
   private @Nullable Watcher fetching;
   // The number of watchers that the catch-up lane is reading for or will read for. They are not in
   // the queue.
@@ -134,9 +136,8 @@ final class StreamInbox {
   }
 
   /**
-   * Parks the stream if it has nothing to do but wait for the catch-up lane to read events for
-   * {@code watcher}, and returns whether it is parked. The result of the read, or any other item,
-   * wakes the stream.
+   * Parks the stream if it is only waiting for the catch-up read of {@code watcher}. Returns
+   * whether the stream is parked. The result of the read, or any other item, wakes the stream.
    */
   boolean parkWhileFetching(Watcher watcher) {
     synchronized (lock) {
@@ -155,7 +156,7 @@ final class StreamInbox {
 
   /**
    * The events and revisions that {@code watcher} can send, up to revision {@code limit}; null
-   * while the catch-up lane reads for it.
+   * while the catch-up lane reads for the watcher.
    */
   @Nullable PendingEvents take(Watcher watcher, long limit) {
     synchronized (lock) {
@@ -179,7 +180,7 @@ final class StreamInbox {
   }
 
   /**
-   * Puts a watcher back into the queue if it has more to send.
+   * Puts a watcher back into the queue if the watcher has more to send.
    *
    * @return whether the watcher has been sent all events up to {@code revision}
    */
@@ -205,7 +206,8 @@ final class StreamInbox {
     }
   }
 
-  /** The next read for the catch-up lane, unless it is reading for this stream already. */
+  /** Returns the next read for the catch-up lane. Returns null if there is none, or if the lane is
+   * already reading for this stream. */
   CatchUp.@Nullable Reading nextReading(SequencedSet<Watcher> toFetch) {
     synchronized (lock) {
       if (fetching != null || toFetch.isEmpty()) {
@@ -218,7 +220,7 @@ final class StreamInbox {
   }
 
   /**
-   * Creates the catch-up read for a watcher that all other messages of the stream wait for. This
+   * Creates the catch-up read for a watcher that blocks all other messages of the stream. This
    * read does not wait for the stream's other reads.
    */
   CatchUp.Reading readingFor(Watcher watcher, long limit) {
@@ -231,7 +233,7 @@ final class StreamInbox {
   /**
    * Removes a watcher.
    *
-   * @return whether the catch-up lane is reading for it, or has results for it
+   * @return whether the catch-up lane is reading or holding events for the watcher
    */
   boolean remove(Watcher watcher) {
     synchronized (lock) {
@@ -297,7 +299,7 @@ final class StreamInbox {
    * Notes that {@code revision} has events for {@code watcher}. Called on the apply lane, under the
    * hub's lock.
    *
-   * @return whether the stream has to be woken, which the caller does when it holds no lock
+   * @return whether the caller must wake the stream after releasing its locks
    */
   boolean note(Watcher watcher, long revision) {
     synchronized (lock) {
@@ -313,7 +315,7 @@ final class StreamInbox {
    * Records that any of the revisions {@code from} to {@code to} may have events for {@code
    * watcher}. Called on the apply lane, under the hub's lock.
    *
-   * @return whether the stream has to be woken, which the caller does when it holds no lock
+   * @return whether the caller must wake the stream after releasing its locks
    */
   boolean missed(Watcher watcher, long from, long to) {
     synchronized (lock) {
@@ -410,8 +412,8 @@ final class StreamInbox {
   }
 
   /**
-   * Releases the memory of a cancelled watcher. The watcher stays in memory until it has left the
-   * queue.
+   * Releases the memory charged for a cancelled watcher, but only once the watcher has left the
+   * queue. Until then the queue keeps the watcher in memory.
    */
   private void releaseIfUnused(Watcher watcher) {
     if (watcher.gone && !watcher.queued) {

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Creates and cancels the watchers of one stream: checks each request and its permission, and
- * responds to it. Called in the order of the requests.
+ * Creates and cancels the watchers of one stream. It validates each request, checks the caller's
+ * permission, and responds. The methods are called in request order.
  */
 @OnLane("caller")
 final class StreamRequests {

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The events for a watcher in a range of revisions.
  *
- * @param runs the events to send, none if the watcher needs none of them
+ * @param runs the events to send; empty if no event matches the watcher
  * @param revision the revision of the last event
  * @param next the first revision that has not been searched completely
  * @param nextSub how many changes of that revision have been searched

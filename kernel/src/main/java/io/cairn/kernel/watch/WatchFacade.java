@@ -34,8 +34,8 @@ public final class WatchFacade implements WatchService, AutoCloseable {
   private final WatchHub hub;
 
   /**
-   * Listens to {@code published} from now on, so it must be created before the first entry is
-   * applied.
+   * Creates the service, which listens to {@code statePublisher} from now on. It must be created
+   * before the first entry is applied.
    */
   public WatchFacade(
       WatchOptions options,

@@ -22,9 +22,10 @@ import java.util.function.Consumer;
 /**
  * Holds all watchers and notifies their streams of published revisions.
  *
- * <p>The apply lane calls {@link #published} once per batch. That method queues with each watcher
- * the revisions that have events for it, and wakes each stream at most once until the stream has
- * emptied its queue. A dedicated lane runs the timers for progress notifications and for streams
+ * <p>The apply lane calls {@link #published} once per batch. For each watcher, that method queues
+ * the revisions with matching events. It then wakes the affected streams. A stream is woken again
+ * only after it has emptied its queue. A dedicated lane runs the timers for progress notifications
+ * and for streams
  * that require a leader.
  */
 @ThreadSafe
@@ -44,8 +45,8 @@ final class WatchHub {
   private boolean closed;
 
   // The last revision that has been queued for the watchers. The apply lane writes this field after
-  // it has queued the revision. If a thread reads it and then finds a watcher's queue empty, the
-  // watcher has no events up to that revision.
+  // it has queued the revision. If a thread reads this field and then finds a watcher's queue
+  // empty, the watcher has no events up to that revision.
   private volatile long revision;
 
   // Owned by the apply lane: the state of access control that streams know of.
@@ -107,7 +108,7 @@ final class WatchHub {
     }
   }
 
-  /** Removes a stream, which has removed its watchers. */
+  /** Removes a stream. The stream must already have removed its watchers. */
   void closed(ClientStream stream) {
     synchronized (lock) {
       streams.remove(stream);
@@ -115,10 +116,11 @@ final class WatchHub {
   }
 
   /**
-   * Registers and starts a watcher: it is notified of every revision after the returned revision.
+   * Registers and starts a watcher. The watcher is notified of every revision after the returned
+   * revision.
    * Called on the thread of the watcher's stream.
    *
-   * @return the revision that was published when it was registered
+   * @return the revision that was published when the watcher was registered
    */
   long add(Watcher watcher) {
     synchronized (lock) {

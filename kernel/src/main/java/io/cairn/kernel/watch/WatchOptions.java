@@ -8,7 +8,8 @@ import io.cairn.kernel.options.KernelOptions;
  *
  * @param progressMillis the interval of progress notifications
  * @param electionMillis the interval at which streams that require a leader are checked
- * @param fragmentBytes the encoded size from which a response is split for a watcher that allows it
+ * @param fragmentBytes the encoded size at which a response is split, if the watcher allows
+ * fragments
  * @param catchUpBytes the memory limit for events that were read from the engine and not yet
  *     consumed by their streams
  */

@@ -17,12 +17,12 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the caller of a stream may still read what it watches, whenever access control
- * has changed.
+ * Checks after each change of access control whether the caller of a stream may still read the
+ * watched keys.
  *
- * <p>The caller keeps the identity with which it created its watchers. It loses no rights when its
- * token expires or is older than a change of a role. It loses them when its user is deleted or gets
- * another password.
+ * <p>The caller keeps the identity with which it created its watchers. It keeps its rights even if
+ * its token expires or predates a role change. It loses its rights when its user is deleted or the
+ * user's password changes.
  */
 @OnLane("caller")
 final class WatchRights {
@@ -73,7 +73,8 @@ final class WatchRights {
   /**
    * Authenticates the caller of watchers that were created while authentication was disabled.
    *
-   * @param whenKnown runs on any thread when the caller is known, if that does not happen at once
+   * @param whenKnown runs on any thread when authentication completes, unless it completes
+   * immediately
    * @return false if authentication is still in progress
    */
   boolean identify(Runnable whenKnown) {

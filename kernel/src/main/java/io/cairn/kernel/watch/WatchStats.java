@@ -5,10 +5,11 @@ package io.cairn.kernel.watch;
  * Statistics of watches.
  *
  * @param streams the open streams
- * @param watchers the watchers on all of them that have not been cancelled
- * @param heldBytes events that were read from the engine for streams that have not taken them yet
+ * @param watchers the watchers on all streams, excluding cancelled watchers
+ * @param heldBytes the size of the events that were read from the engine but not yet consumed by
+ * their streams
  * @param slowWatchers the watchers that are catching up on history
- * @param pendingRevisions the revisions with events that live watchers have not been sent. A
+ * @param pendingRevisions the revisions with unsent events for live watchers. A
  *     watcher of the whole key space counts as one revision, because no revisions are queued for it
  */
 public record WatchStats(

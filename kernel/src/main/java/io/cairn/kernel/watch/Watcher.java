@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Everything below {@link #next} has been sent. While {@code next < liveFrom} the watcher is
  * catching up, and the revisions between the two are searched. From {@link #liveFrom} on, the apply
- * lane queues ("notes") the numbers of the revisions that have events for the watcher. It notes at
- * most {@link #NOTED_MAX}, and only as many as the client's memory account allows; beyond that the
- * numbers are dropped and the watcher catches up again. For a watcher of the whole key space no
+ * lane queues ("notes") the numbers of the revisions that have events for the watcher. The lane
+ * notes at most {@link #NOTED_MAX}, and only as many as the client's memory account allows. Beyond
+ * that limit, the numbers are dropped and the watcher catches up again. For a watcher of the whole
+ * key space no
  * numbers are noted: every published revision has events for it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
@@ -83,7 +84,8 @@ final class Watcher {
   /** The first revision that has not been sent completely. Set first by {@link #begin}. */
   long next;
 
-  /** The number of changes of that revision that have been sent, if it is sent in fragments. */
+  /** If revision {@link #next} is sent in fragments, the number of its changes that have been sent.
+   */
   int nextSub;
 
   /**
@@ -146,8 +148,9 @@ final class Watcher {
   // The following methods are called under the stream's lock.
 
   /**
-   * Records that {@code revision} has an event for the watcher. It is called once per change. The
-   * revision is already published, so the stream may send all of it between two calls.
+   * Records that {@code revision} has an event for the watcher. This method is called once per
+   * change. The
+   * revision is already published, so the stream may send the whole revision between two calls.
    *
    * @return whether the watcher has something new to send
    */

@@ -22,7 +22,8 @@ final class WatcherRegistry {
     return size;
   }
 
-  /** Whether changed keys have to be looked up, because some watcher does not watch everything. */
+  /** Whether changed keys have to be looked up, because at least one watcher covers only part of
+   * the key space. */
   boolean asksForKeys() {
     return !singles.isEmpty() || !ranges.isEmpty();
   }

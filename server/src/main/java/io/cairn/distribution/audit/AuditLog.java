@@ -83,7 +83,7 @@ public final class AuditLog implements MetricSource, AutoCloseable {
   // Guarded by the lock of the output stream.
   private boolean torn;
 
-  /** Writes to {@code output}, and closes it at the end. */
+  /** Creates an audit log that writes to {@code output}. Closing the log closes the output. */
   public AuditLog(OutputStream output, Lane lane, EventLog log) {
     this(output, lane, log, Math.min(QUEUE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 32));
   }
@@ -108,7 +108,7 @@ public final class AuditLog implements MetricSource, AutoCloseable {
         Priority.ADMINISTRATION);
   }
 
-  /** Queues a record, or drops it if its priority has no space left. */
+  /** Queues a record, or drops the record if the queue has no space left for its priority. */
   void add(AuditRecord entry, Priority priority) {
     Runnable task = null;
     synchronized (this) {
@@ -197,8 +197,8 @@ public final class AuditLog implements MetricSource, AutoCloseable {
   }
 
   /**
-   * Writes the first few of {@code records} with one write to the output, and returns how many were
-   * written.
+   * Writes the next batch of {@code records} with one write to the output, and returns the number
+   * of records written.
    */
   private int writeSome(List<AuditRecord> records) throws IOException {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
@@ -246,7 +246,7 @@ public final class AuditLog implements MetricSource, AutoCloseable {
         .add(lostNow);
   }
 
-  /** Writes the queued records and the number of lost ones, and closes the output. */
+  /** Writes the queued records and the number of dropped records, and closes the output. */
   @Override
   public void close() throws IOException {
     writeQueued();

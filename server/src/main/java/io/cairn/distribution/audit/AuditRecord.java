@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * One line of the audit log.
  *
  * @param wallMillis when the call ended
- * @param user the name of its user, empty if it had none
- * @param remote the address of its client
+ * @param user the name of the calling user; empty if there was no user
+ * @param remote the address of the client
  * @param call the method
  * @param details what the call was about, as names and values
  * @param keys the keys, if any

@@ -56,7 +56,8 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
         : kv.rangeStream(caller, request);
   }
 
-  /** A count reveals no key, and the console polls it, so it is not recorded. */
+  /** Records the call only if its response can name keys. A plain count reveals no key, and the
+   * console polls for counts. */
   @Override
   public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
     boolean namesKeys = request.sampleKeysMax() > 0 || request.writesMax() > 0;

@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * A store that records who does what: every call that only administrators may make, every login,
- * and the reads and writes of audited keys. Calls of the process itself are not recorded.
+ * and the reads and writes of audited keys. Calls made by the process itself are not recorded.
  */
 @ThreadSafe
 public final class AuditedStore implements StoreService {

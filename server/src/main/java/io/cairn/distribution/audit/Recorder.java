@@ -55,14 +55,15 @@ final class Recorder {
     if (caller == Caller.LOCAL) {
       return call.get();
     }
-    // The caller is identified first, because the call may delete its own user.
+    // Identify the caller first, because the call may delete the calling user.
     CompletableFuture<Actor> before = identify(caller);
     CompletionStage<R> result = call.get();
     var _ =
         result.whenComplete((value, failure) -> {
           Actor actor = known(before);
           if (actor.name().isEmpty() && !actor.isAdministrator()) {
-            // This member may have learned of a new token only during the call.
+            // Identify the caller again, because this member may have learned of a new token during
+            // the call.
             actor = known(identify(caller));
           }
           for (What what : told.of(value)) {
@@ -158,7 +159,7 @@ final class Recorder {
   /**
    * The user who makes a call.
    *
-   * @param name empty without a valid login, and while authentication is disabled
+   * @param name the user's name; empty without a valid login, and while authentication is disabled
    * @param isAdministrator true for every caller while authentication is disabled
    */
   private record Actor(String name, boolean isAdministrator) {}
@@ -166,7 +167,8 @@ final class Recorder {
   /** Derives the records of a call from its result. */
   @FunctionalInterface
   interface Told<R> {
-    /** Returns one element for each record. The result is null if the call failed. */
+    /** Returns one element for each audit record. The argument {@code result} is null if the call
+     * failed. */
     List<What> of(@Nullable R result);
   }
 
@@ -174,14 +176,15 @@ final class Recorder {
    * The subject of a record.
    *
    * @param call the method
-   * @param keys the keys it is about
+   * @param keys the keys that the call concerns
    */
   record What(String call, List<Detail> details, @Nullable KeyRange keys) {
     static What of(String call, KeyRange keys) {
       return new What(call, List.of(), keys);
     }
 
-    /** Whether the call reads or writes keys. Administrative calls on a range have details. */
+    /** Whether the call reads or writes keys. An administrative call may also name a range, but
+     * only administrative calls have details. */
     boolean isAboutData() {
       return keys != null && details.isEmpty();
     }

@@ -40,7 +40,7 @@ final class ConfigDocument {
   /**
    * The content of the file as maps, lists and scalars.
    *
-   * @throws ConfigException if it cannot be read or parsed
+   * @throws ConfigException if the file cannot be read or parsed
    */
   static Object load(Path path, List<Notice> notices) {
     try {
@@ -82,7 +82,7 @@ final class ConfigDocument {
     }
   }
 
-  /** Whether any further document that is not empty follows, even an invalid one. */
+  /** Whether another nonempty document follows. An invalid document also counts. */
   private static boolean hasMore(Iterator<Node> documents) {
     try {
       while (documents.hasNext()) {

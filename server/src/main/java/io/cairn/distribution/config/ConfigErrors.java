@@ -4,7 +4,7 @@ package io.cairn.distribution.config;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Collects all errors of a configuration, so that one attempt to start names all of them. */
+/** Collects all errors of a configuration, so that a single failed start reports every error. */
 final class ConfigErrors {
   private final Set<String> messages = new LinkedHashSet<>();
   private boolean areSyntax;

@@ -103,7 +103,7 @@ final class ConfigFile {
   /**
    * Reads the entries of a file.
    *
-   * @throws ConfigException if it cannot be read
+   * @throws ConfigException if the file cannot be read
    */
   static Map<?, ?> load(Path path, List<Notice> notices) {
     if (ConfigDocument.load(path, notices) instanceof Map<?, ?> entries) {
@@ -113,7 +113,8 @@ final class ConfigFile {
         "the configuration file '" + path + "' is not a mapping of names to values");
   }
 
-  /** The value of a key, for use before all options are known; null if it is not given. */
+  /** Returns the value of a key, or null if the key is absent. This method can be used before all
+   * options are known. */
   static @Nullable String peek(Map<?, ?> entries, String key) {
     return entries.entrySet().stream()
         .filter(entry -> name(entry.getKey()).equals(key) && entry.getValue() != null)
@@ -197,7 +198,7 @@ final class ConfigFile {
   }
 
   /**
-   * Applies a synonym unless the proper key is present too, so that a file with both has the same
+   * Applies a synonym only if the proper key is absent. A file with both keys then has the same
    * meaning as in etcd.
    */
   private void take(Synonym synonym) {
@@ -217,8 +218,8 @@ final class ConfigFile {
   }
 
   /**
-   * Handles a security key on a server without TLS. The server must refuse a file that asks for
-   * protection that it cannot provide.
+   * Handles a security key on a server without TLS. If the key asks for protection, the server must
+   * refuse the file, because the server cannot provide that protection.
    */
   private void withoutTls(String key, Object value) {
     if (!Set.of("", "false").contains(scalar(value)) && !key.equals("self-signed-cert-validity")) {

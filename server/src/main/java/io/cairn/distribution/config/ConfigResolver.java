@@ -303,7 +303,8 @@ final class ConfigResolver {
   }
 
   /**
-   * The initial members. This member's entry among them matters only if it has no data directory.
+   * The initial members. This member's entry among them matters only if the member has no data
+   * directory.
    */
   private Map<String, List<String>> initialCluster(String name, List<String> advertised) {
     if (!values.isGiven("initial-cluster")) {

@@ -11,13 +11,14 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Decodes a configuration file as YAML 1.2 specifies (5.2): by its byte-order mark, else by the
- * position of its first zero byte, else as UTF-8. Windows editors save UTF-16.
+ * Decodes a configuration file as section 5.2 of YAML 1.2 specifies. The byte-order mark determines
+ * the encoding. Without a mark, the position of the first zero byte decides, and the default is
+ * UTF-8. This is needed because Windows editors save UTF-16.
  */
 final class ConfigText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-  /** A key at the beginning of a line, and what separates it from its value. */
+  /** Matches a key at the beginning of a line, and the separator between the key and its value. */
   private static final Pattern KEY = Pattern.compile("(?m)^([ -]*[\"']?[\\w-]+[\"']?:)[ \\t]+");
 
   /** The white space after a quoted value or a list, up to a comment or the end of the line. */
@@ -46,8 +47,9 @@ final class ConfigText {
   }
 
   /**
-   * Replaces tabs with spaces where YAML permits them: in JSON, and after a key or a value. The
-   * library refuses them. Tabs that indent a block are kept, because YAML does not define their
+   * Replaces tabs with spaces where YAML permits tabs: in JSON, and after a key or a value. The
+   * YAML library rejects such tabs. Tabs that indent a block are kept, because YAML does not define
+   * their
    * width.
    */
   static String withoutTabs(String text) {

@@ -126,14 +126,15 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Returns a configuration with the same values for other plugins. Options that only those plugins
-   * declare have their defaults.
+   * Returns a configuration with the same values but with the plugins {@code others}. Options that
+   * only those plugins declare have their defaults.
    */
   public Configuration forPlugins(Plugins others) {
     return new Configuration(new OptionTable(others), given, new ArrayList<>(), fromFile);
   }
 
-  /** The text of {@code --help}. Of the other arguments, only the directory of drop-ins counts. */
+  /** Returns the text of {@code --help}. All arguments except the directory of drop-ins are
+   * ignored. */
   public static String help(
       List<String> arguments,
       Map<String, String> environment,
@@ -201,7 +202,7 @@ public final class Configuration implements Settings {
     return values;
   }
 
-  /** Whether a command line that has not been parsed asks for the version. */
+  /** Whether an unparsed command line asks for the version. */
   public static boolean namesVersionFlag(List<String> arguments) {
     return arguments.stream().anyMatch(flag -> flag.matches("--?version(=true)?"));
   }
@@ -233,8 +234,8 @@ public final class Configuration implements Settings {
    * Resolves options that have no effect in this configuration. As in etcd, an error in them does
    * not prevent the start.
    *
-   * @param why the reason that they are not used, for the warning
-   * @return {@code fallback} if they are invalid
+   * @param why the reason that the options are unused, for the warning
+   * @return {@code fallback} if the options are invalid
    */
   <T> T orIgnored(String why, Supplier<T> options, T fallback) {
     try {

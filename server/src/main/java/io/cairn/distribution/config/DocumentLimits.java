@@ -18,15 +18,16 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Bounds the structure of a YAML file before it is built. The library and the code that reads its
- * result are recursive, so deep nesting or an alias inside its own anchor would overflow the stack.
+ * Limits the nesting and the expanded size of a YAML file before its objects are built. The library
+ * and the code that reads its result are recursive. Deep nesting, or an alias inside its own
+ * anchor, would therefore overflow the stack.
  */
 final class DocumentLimits {
   private static final int DEPTH_MAX = 20;
 
   /**
-   * The size limit after aliases are expanded: the characters, plus one for each node. No file
-   * without aliases reaches this limit.
+   * The size limit after aliases are expanded: the characters, plus one for each node. Only a file
+   * with aliases can reach this limit.
    */
   private static final long EXPANDED_SIZE_MAX = 4 << 20;
 
@@ -69,7 +70,8 @@ final class DocumentLimits {
         }
       }
     } catch (YamlEngineException e) {
-      // Nothing after the error is built, and an error after the first document is tolerated.
+      // Ignore the syntax error here. Nothing after the error is built, and an error after the
+      // first document is tolerated.
     }
   }
 

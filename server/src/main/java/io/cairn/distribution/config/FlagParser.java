@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a command line by the rules of Go's flag package: one or two hyphens, a value after {@code
- * =} or as the next argument, switches without a value, and the last value of a repeated flag wins.
- * Repeated feature gates accumulate instead.
+ * Parses a command line by the rules of Go's flag package. A flag begins with one or two hyphens.
+ * Its value follows {@code =} or is the next argument; a switch needs no value. If a flag is
+ * repeated, the last value wins, except that feature gates accumulate.
  */
 final class FlagParser {
   private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
@@ -24,7 +24,8 @@ final class FlagParser {
       Pattern.compile("(?<sign>[+-]?)(?<prefix>(?:0[xXbBoO])?)(?<digits>(?:_?[0-9a-fA-F])+)");
 
   /**
-   * Options whose flags accept only these values in etcd. Its configuration file is less strict.
+   * The values that etcd accepts for these options on the command line. etcd is less strict in the
+   * configuration file.
    */
   private static final Map<String, List<String>> CHOICES =
       Map.of(
@@ -148,7 +149,8 @@ final class FlagParser {
             + (near == null ? "" : " (did you mean --" + near + "?)"));
   }
 
-  /** The last value of a flag, for use before all options are known; null if it is not given. */
+  /** Returns the last value of a flag, or null if the flag is absent. This method can be used
+   * before all options are known. */
   static @Nullable String peek(List<String> arguments, String name) {
     String value = null;
     for (int i = 0; i < arguments.size(); i++) {

@@ -5,9 +5,9 @@ import java.util.Collection;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Suggests the name that was probably meant by an unknown one. */
+/** Suggests the closest known name for a misspelled name. */
 final class NearestName {
-  /** A name may differ by one edit, plus one for every this many letters. */
+  /** The allowed edit distance is one, plus the name's length divided by this number. */
   private static final int LETTERS_PER_TYPO = 6;
 
   private NearestName() {}

@@ -46,7 +46,7 @@ final class SecurityOptions {
 
   private SecurityOptions() {}
 
-  /** Whether the option of that name is one of these. */
+  /** Whether {@code name} is one of the TLS options. */
   static boolean contains(String name) {
     return CLIENT_KEYS.containsValue(name)
         || PEER_KEYS.containsValue(name)

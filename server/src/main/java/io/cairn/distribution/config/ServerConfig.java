@@ -21,10 +21,10 @@ import java.util.Optional;
  * @param walDir the log's directory, if it is not in the data directory
  * @param backend the storage backend's name
  * @param memoryBytes the total memory budget; 0 to derive it from the heap size
- * @param listen where it listens
+ * @param listen where the server listens
  * @param cluster the cluster settings
  * @param limits the limits of the store
- * @param log where and what it logs
+ * @param log where and what the server logs
  * @param syncs whether files are synced at all; only tests switch that off
  * @param tracing the tracing settings, if enabled
  * @param audit the audit log settings, if enabled
@@ -55,7 +55,7 @@ public record ServerConfig(
    * @param clientUrls the URLs for clients
    * @param clientAddresses their distinct addresses
    * @param advertisedClientUrls the URLs advertised to clients
-   * @param peerAddresses where it listens for other members
+   * @param peerAddresses where the server listens for other members
    * @param transport the limits of connections
    */
   public record Listen(
@@ -81,7 +81,7 @@ public record ServerConfig(
    * @param dialsFromAdvertisedAddress whether connections to other members come from the address
    *     that the advertised peer URLs name
    * @param hastensFirstElection whether a member shortens its first election timeout after a start
-   * @param comparesAtStart whether a member compares its data with others' before it serves
+   * @param comparesAtStart whether a member compares its data with its peers' data before it serves
    * @param comparisons how often the leader compares the members' data
    */
   public record Cluster(
@@ -100,11 +100,12 @@ public record ServerConfig(
       KernelOptions.Comparisons comparisons) {}
 
   /**
-   * How the member gets its ids. Ignored once it has a data directory.
+   * How the member gets its ids. These settings are ignored once the member has a data directory.
    *
    * @param initial the initial members: name to peer URLs, sorted
-   * @param joins whether the cluster runs already and knows this member
-   * @param token a string from which, with the addresses, the ids of a new cluster are derived
+   * @param joins whether the cluster is already running and knows this member
+   * @param token the cluster token; the ids of a new cluster are derived from this token and the
+   * addresses
    * @param advertisedPeerUrls where other members reach this one
    * @param discovery where the initial members are found if the configuration does not name them
    */
@@ -126,11 +127,11 @@ public record ServerConfig(
 
   /** Where the initial members of a new cluster are found. */
   public sealed interface Discovery {
-    /** The configuration lists them. */
+    /** The configuration lists the initial members. */
     record None() implements Discovery {}
 
     /**
-     * The SRV records of a domain list them.
+     * The SRV records of a domain list the initial members.
      *
      * @param suffix the suffix of etcd's service names, with its hyphen; may be empty
      */
@@ -144,7 +145,7 @@ public record ServerConfig(
      * @param pingNanos the keep-alive interval
      * @param silenceNanos the keep-alive timeout
      * @param security how the connection is secured
-     * @param user the user, if the other cluster has any
+     * @param user the credentials, if the other cluster has users
      */
     record Registry(
         String token,
@@ -224,7 +225,7 @@ public record ServerConfig(
    * @param level the lowest level written
    * @param json whether lines are JSON
    * @param outputs {@code stderr}, {@code stdout} or paths of files; none to discard everything
-   * @param rotation when the one file among the outputs is rotated, if ever
+   * @param rotation the rotation settings for the single file output, if rotation is enabled
    */
   public record Log(
       EventLog.Level level,

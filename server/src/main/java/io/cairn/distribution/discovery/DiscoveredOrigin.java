@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The founders of a cluster that a new member has discovered. They are stored in its data
- * directory, because its first log entries are derived from them. A member that restarts before it
+ * The founders of a cluster that a new member has discovered. The member stores the list in its
+ * data directory, because the first log entries are derived from that list. A member that restarts
+ * before it
  * has a log might otherwise discover different founders.
  *
- * @param self the name that this member has among them
+ * @param self the name that this member has among the founders
  * @param origin the founders
  */
 public record DiscoveredOrigin(String self, Origin origin) {
@@ -41,7 +42,8 @@ public record DiscoveredOrigin(String self, Origin origin) {
     SmallFile.replace(disk, FILE, text.toString());
   }
 
-  /** Reads the founders stored by an earlier start; empty if the configuration names them. */
+  /** Reads the founders that an earlier start has stored. Returns nothing if none were stored, as
+   * when the configuration lists the founders. */
   public static Optional<DiscoveredOrigin> read(Disk disk, Origin configured) throws IOException {
     if (!disk.exists(FILE)) {
       return Optional.empty();

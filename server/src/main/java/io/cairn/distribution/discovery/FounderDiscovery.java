@@ -25,7 +25,7 @@ public record FounderDiscovery(
       case Discovery.Dns dns -> {
         // Forged DNS records could name any host that has a certificate, so require certificates
         // for the discovery domain. As in etcd, that check is skipped if the operator has
-        // configured a CA, which is trusted to sign only for members.
+        // configured a CA. That CA is trusted to issue certificates only to members.
         if (!tls.hasPeerCas()) {
           network.expectCertificatesFor(SearchList.withoutRoot(dns.domain()));
         }

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Connections to the endpoints of a discovery registry, each opened by its first call. */
+/** Connections to the endpoints of a discovery registry. Each connection is opened on first use. */
 final class RegistryChannels implements AutoCloseable {
   private static final String HTTPS = "https://";
   private static final String HTTP = "http://";

@@ -14,7 +14,8 @@ import java.util.List;
  * them to host names, but not to SRV records.
  *
  * @param domains the domains that are appended to a name
- * @param dotsMin a name with at least this many dots is first tried as it is
+ * @param dotsMin the {@code ndots} threshold; a name with at least this many dots is first tried
+ * unchanged
  */
 record SearchList(List<String> domains, int dotsMin) {
   private static final String DOTS_OPTION = "ndots:";

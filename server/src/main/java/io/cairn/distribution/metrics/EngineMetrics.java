@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Measures the calls of storage engines. A snapshot from another member replaces the engine, so a
- * server may have several, which are counted together.
+ * server may have several engines. Their calls are counted together.
  */
 @ThreadSafe
 final class EngineMetrics implements MetricSource {

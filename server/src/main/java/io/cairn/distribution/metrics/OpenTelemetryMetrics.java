@@ -25,7 +25,7 @@ import java.util.Set;
  * Publishes the metrics of a server through OpenTelemetry's API, under the same names.
  *
  * <p>Counters and gauges are read when the SDK collects. The API has no asynchronous histograms, so
- * each later histogram value is also recorded in an OpenTelemetry histogram when it is observed.
+ * each new observation is also recorded directly in an OpenTelemetry histogram.
  *
  * <p>Several servers may publish to one SDK, so every value carries the name of its member.
  */
@@ -69,7 +69,7 @@ final class OpenTelemetryMetrics implements MetricSink, AutoCloseable {
   }
 
   private synchronized void collect(MetricRegistry registry) {
-    // A source that fails leaves a gap. The server's metrics endpoint logs the cause.
+    // A failed source leaves a gap in the metrics. The server's metrics endpoint logs the cause.
     registry.collect(this, (_, _) -> {});
   }
 

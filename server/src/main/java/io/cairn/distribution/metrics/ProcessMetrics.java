@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The process as the operating system sees it, under the names that Prometheus' own libraries use,
- * and the memory of the JVM. Without {@code /proc}, only the JVM's memory is reported.
+ * Publishes the operating system's metrics for the process, and the JVM's memory use. The process
+ * metrics have the names that Prometheus' own libraries use. Without {@code /proc}, only the JVM's
+ * memory is reported.
  */
 @ThreadSafe
 final class ProcessMetrics implements MetricSource {
@@ -73,7 +74,8 @@ final class ProcessMetrics implements MetricSource {
     collectTraffic(sink);
   }
 
-  /** Reads {@code status}, because {@code stat} counts pages, whose size varies on ARM. */
+  /** Reads the resident size from {@code status}. The file {@code stat} is unsuitable, because it
+   * counts pages, and the page size varies on ARM. */
   static double residentBytes(List<String> status) {
     return status.stream()
         .filter(line -> line.startsWith(RESIDENT))

@@ -63,7 +63,8 @@ public final class DropIns implements ExtensionPlugin {
     if (jars.isEmpty()) {
       return found;
     }
-    // This stays open until the process ends, because parts load more classes from it later.
+    // The class loader stays open until the process exits, because parts load more classes from it
+    // later.
     ClassLoader classes = new PluginClasses(jars.stream().map(DropIns::url).toArray(URL[]::new));
     for (Path jar : jars) {
       List<Plugin> plugins = listedIn(jar, classes);

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A plugin that has passed its checks.
  *
- * @param name the name by which options choose it
- * @param source its jar, or its class if it is not in a jar
- * @param isDropIn whether an operator has added it
+ * @param name the name by which options choose the plugin
+ * @param source the plugin's jar, or the plugin's class if there is no jar
+ * @param isDropIn whether an operator has added the plugin
  */
 public record Installed(
     String name,

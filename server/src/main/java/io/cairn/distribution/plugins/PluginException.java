@@ -4,7 +4,7 @@ package io.cairn.distribution.plugins;
 import java.util.ServiceConfigurationError;
 import java.util.stream.Collectors;
 
-/** A plugin cannot be used. The message is one line that names its jar. */
+/** A plugin cannot be used. The message is one line that names the plugin's jar. */
 public final class PluginException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 

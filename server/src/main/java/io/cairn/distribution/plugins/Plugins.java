@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * <p>Methods throw {@link PluginException} for a plugin that cannot be used.
  */
 public final class Plugins {
-  /** A server has at most one plugin of these kinds. */
+  /** A server has at most one plugin of each of these kinds. */
   private static final Set<Kind> SINGLE = Set.of(Kind.AUTH, Kind.TLS, Kind.NETWORK);
 
   private final List<Installed> all;
@@ -65,13 +65,14 @@ public final class Plugins {
     return found.values().stream().<Plugin>map(ServiceLoader.Provider::get).toList();
   }
 
-  /** These plugins and another one. */
+  /** Returns these plugins plus {@code plugin}. */
   public Plugins with(Installed plugin) {
     return new Plugins(Stream.concat(all.stream(), Stream.of(plugin)), libraries);
   }
 
   /**
-   * These plugins and, if {@link DropIns} is among them, those in a directory.
+   * Returns these plugins plus the drop-ins in a directory. Drop-ins are loaded only if {@link
+   * DropIns} is installed.
    *
    * @param directory the directory; if empty, {@code plugins} in the installation
    */
