@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The bound of concurrent client connections. */
+/** Tests the limit on concurrent client connections. */
 final class ConnectionLimiterTest {
   private static final int CONNECTIONS_MAX = 4;
   private static final int SILENCE_MILLIS = 200;

@@ -43,11 +43,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** gRPC's rules on top of HTTP/2, with requests that client libraries would not send. */
+/** Tests gRPC's rules on top of HTTP/2 with requests that client libraries would not send. */
 final class GrpcConnectionTest {
   private static final int MESSAGE_BYTES_MAX = 200_000;
 
-  /** A header that replaces or joins those of a valid call, and how the response ends. */
+  /** A header to add to or replace in a valid call, and the expected end of the response. */
   record Row(String name, String value, String answer) {}
 
   static final List<Row> REFUSED =
@@ -223,7 +223,8 @@ final class GrpcConnectionTest {
     return Objects.requireNonNull(memory.enter(1, () -> {}));
   }
 
-  /** Opens a stream with the headers of a valid call, and {@code changes}: names and values. */
+  /** Opens a stream with the headers of a valid call, modified by the name-value pairs in {@code
+   * changes}. */
   private void call(int stream, String... changes) {
     Http2Headers headers = new DefaultHttp2Headers(false).method("POST").path("/Test/Take");
     headers.set("content-type", "application/grpc+proto");

@@ -6,7 +6,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 final class GrpcJavaConformanceTest extends TransportConformance {
-  /** Referenced, so that the setting persists: it silences the connections that the kit breaks. */
+  /** Silences the log for connections that the kit breaks. The reference keeps the logger and its
+   * level from being garbage collected. */
   private static final Logger NETTY = Logger.getLogger("io.grpc.netty.NettyServerTransport");
 
   static {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The services on a server that an application has built, with its default executor. */
+/** Tests the services on an application's own gRPC server, which uses the default executor. */
 @ParameterizedClass(name = "in process: {0}")
 @ValueSource(booleans = {true, false})
 final class GrpcServicesTest {

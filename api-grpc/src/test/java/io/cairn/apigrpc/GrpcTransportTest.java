@@ -42,7 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One request, one response, over a real socket; and the lifecycle of the listener. */
+/** Tests unary calls over a real socket, and the lifecycle of the listener. */
 final class GrpcTransportTest {
   private final ScriptedStore store = new ScriptedStore();
   private final TransportFixture fixture = new TransportFixture();
@@ -287,7 +287,8 @@ final class GrpcTransportTest {
   }
 
   /**
-   * Only as many bytes are sent as a budget of 1 MiB holds; the others wait until those are read.
+   * The server sends only the responses that fit a budget of 1 MiB. The rest wait until the client
+   * reads.
    */
   @Test
   void unreadLargeResponsesAreBounded() throws Exception {
@@ -329,7 +330,7 @@ final class GrpcTransportTest {
         last = socket.getInputStream().read();
       } while (last >= 0);
     } catch (SocketException e) {
-      // Reset by the server, possibly before its last data has been read.
+      // The server has reset the connection, possibly before the client read the last data.
     }
 
     assertThat(kv().put(PutRequest.getDefaultInstance()).hasHeader()).isTrue();

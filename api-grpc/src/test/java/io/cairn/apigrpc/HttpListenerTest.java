@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Addresses without gRPC. */
+/** Tests listeners that do not serve gRPC. */
 final class HttpListenerTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The login of a client is checked before a large request is read, and not for a small one. */
+/** The server authenticates a client before it reads a large request. Small requests skip this
+ * early check. */
 @ParameterizedClass
 @EnumSource(Http2Server.class)
 final class LargeRequestLoginTest {

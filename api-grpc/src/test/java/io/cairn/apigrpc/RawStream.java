@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One call on a connection of its own, frame by frame: shows what gRPC's clients hide, such as how
- * much the server permits to send.
+ * Makes one call on a dedicated connection, frame by frame. This exposes details that gRPC clients
+ * hide, such as the flow-control window.
  */
 public final class RawStream implements AutoCloseable {
   private static final int STREAM = 1;
@@ -65,7 +65,7 @@ public final class RawStream implements AutoCloseable {
     headers.writeBytes(value.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Sends data as the server permits it. */
+  /** Sends data as the flow-control window allows. */
   public void send(byte[] data) throws IOException {
     int sent = 0;
     while (sent < data.length) {
@@ -82,10 +82,11 @@ public final class RawStream implements AutoCloseable {
     }
   }
 
-  /** Reads until the server has sent headers, which end a call that has no response. */
+  /** Reads until the server has sent headers. If a call has no response message, these headers
+   * complete it. */
   void awaitHeaders() throws IOException {
     while (read() != HEADERS) {
-      // Settings and window updates may precede them.
+      // Settings and window updates may precede the headers.
     }
   }
 
@@ -94,16 +95,16 @@ public final class RawStream implements AutoCloseable {
     out.write(bytes);
   }
 
-  /** How much the call may send now. */
+  /** Returns the current flow-control window of the call. */
   public long window() throws IOException {
     write(PING, 0, 0, new byte[8]);
     while (read() != PING) {
-      // The server answers in order.
+      // The server responds in order.
     }
     return window;
   }
 
-  /** Reads until the server permits to send more than before. */
+  /** Reads until the server enlarges the flow-control window. */
   public void awaitLargerWindow() throws IOException {
     long before = window;
     while (window <= before) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Calls that fail: with etcd's code and text, and without harm to other calls. */
+/** A failing call returns etcd's status code and message, and does not affect other calls. */
 @ParameterizedClass
 @EnumSource(Http2Server.class)
 final class RefusedCallsTest {
@@ -71,7 +71,7 @@ final class RefusedCallsTest {
     CompletableFuture<RangeResult> first = new CompletableFuture<>();
     CompletableFuture<RangeResult> second = new CompletableFuture<>();
     store.range = (caller, request) -> request.limit() == 1 ? first : second;
-    // On the event loop, which therefore finds both results in its queue.
+    // The put runs on the event loop, so both results are queued before the loop handles either.
     store.put =
         (caller, request) -> {
           first.complete(new RangeResult(ScriptedStore.HEADER, new NoMemory(), false, 1));
@@ -92,7 +92,7 @@ final class RefusedCallsTest {
     assertThat(fixture.logged()).hasSize(1).allMatch(line -> line.contains("direct buffer memory"));
   }
 
-  /** Key-values for which there is no direct memory when they are written. */
+  /** Key-values that simulate a lack of direct memory when they are written. */
   private static final class NoMemory extends AbstractList<Bytes> {
     @Override
     public Bytes get(int index) {
@@ -164,7 +164,7 @@ final class RefusedCallsTest {
     message[4] = (byte) (length >> 21);
   }
 
-  /** Compresses to a few kilobytes and would fill the memory. */
+  /** The message is a few kilobytes when compressed, but would exhaust memory if decompressed. */
   @Test
   void compressedMessageThatGrowsWithoutBoundIsRefused() {
     assertFails(

@@ -49,7 +49,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store whose results the test sets, and which records the callers and their requests.
+ * A stub store that returns results set by the test. It records the callers and their requests.
  *
  * <p>Results are stages, so that a test decides when and on which thread they complete.
  */
@@ -81,7 +81,7 @@ public final class ScriptedStore implements StoreService {
   volatile List<BackupStream.Chunk> chunks = List.of();
   volatile @Nullable RuntimeException watchRefusal;
 
-  /** If set, the answer to requests for the members. */
+  /** If set, requests for the member list fail with this exception. */
   volatile @Nullable StoreException membersRefusal;
 
   static <T> CompletionStage<T> done(T result) {
@@ -93,7 +93,7 @@ public final class ScriptedStore implements StoreService {
     return done(result);
   }
 
-  /** When a test has seen the request, its result is on the way. */
+  /** Records the request. Its result stage already exists by the time a test sees the request. */
   private <T> CompletionStage<T> asked(Caller caller, Object request, CompletionStage<T> answer) {
     asked.add(new Asked(caller, request));
     return answer;
@@ -148,7 +148,7 @@ public final class ScriptedStore implements StoreService {
               @Override
               public CompletionStage<Part> next() {
                 Part part = left.remove();
-                // As the kernel does for what it collects.
+                // Reserve memory for the part, as the kernel does.
                 var _ = caller.call().room().takeInLine(bytes(part));
                 return done(part);
               }
@@ -208,7 +208,7 @@ public final class ScriptedStore implements StoreService {
     final List<String> threads = new ArrayList<>();
     private final Runnable wake;
 
-    /** Whether it offers to read events again. */
+    /** Whether the stream supports rereading events. */
     public volatile boolean readsAgain;
 
     /** Thrown when a message is requested. */
@@ -396,7 +396,7 @@ public final class ScriptedStore implements StoreService {
                 List.of(new Alarm(-1, Alarm.Kind.NOSPACE), new Alarm(0, Alarm.Kind.CORRUPT))));
       }
 
-      // A stage without a result completes with null, which generics cannot say.
+      // A stage without a result completes with null, which generics cannot express.
       @SuppressWarnings("NullAway")
       @Override
       public CompletionStage<Void> defragment(Caller caller) {
@@ -422,7 +422,7 @@ public final class ScriptedStore implements StoreService {
             new BackupStream() {
               @Override
               public CompletionStage<Chunk> next() {
-                // Completed by another thread, so that the result takes the way through the queue.
+                // Another thread completes the future, so that the result passes through the queue.
                 CompletableFuture<Chunk> next = new CompletableFuture<>();
                 Thread.ofVirtual().start(() -> next.complete(left.remove()));
                 return next;
@@ -435,7 +435,7 @@ public final class ScriptedStore implements StoreService {
             });
       }
 
-      // As above.
+      // The stage completes with null, as in defragment.
       @SuppressWarnings("NullAway")
       @Override
       public CompletionStage<Void> moveLeader(Caller caller, long target) {

@@ -90,7 +90,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each method asks the store what its request says, and says what the store answers. */
+/** Each gRPC method passes its request to the store and returns the store's result. */
 @ParameterizedClass
 @EnumSource(Http2Server.class)
 final class ServicesTest {
@@ -347,7 +347,7 @@ final class ServicesTest {
                 .build());
     assertThat(asked()).isEqualTo(6L);
 
-    // These two have no header, as in etcd.
+    // These two responses have no header, as in etcd.
     assertThat(maintenance.defragment(DefragmentRequest.getDefaultInstance()).hasHeader())
         .isFalse();
     assertThat(asked()).isEqualTo("defragment");

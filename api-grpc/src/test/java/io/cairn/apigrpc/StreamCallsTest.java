@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Streams over a real socket: watches, renewals, responses in parts. */
+/** Tests streams over a real socket: watches, lease renewals and multi-part responses. */
 @ParameterizedClass
 @EnumSource(Http2Server.class)
 final class StreamCallsTest {
@@ -212,8 +212,9 @@ final class StreamCallsTest {
     }
 
     watch.say(new WatchMessage.Progress(ScriptedStore.HEADER, -1));
-    // A request is not read while earlier responses are not taken, so its arrival proves nothing
-    // here; a call on the same connection is processed after everything that the stream could do.
+    // The stream reads no requests while its responses are unread, so it cannot be used to
+    // synchronize. Use another call on the same connection, which runs after the stream has sent
+    // all it can.
     assertThat(
             KVGrpc.newBlockingStub(fixture.channel())
                 .range(RangeRequest.getDefaultInstance())
@@ -256,7 +257,8 @@ final class StreamCallsTest {
     requests.onCompleted();
   }
 
-  /** The store may have messages and results for calls that ended with the transport. */
+  /** The store may still deliver messages and results after the transport has closed their calls.
+   */
   @Test
   void storeMayGoOnAfterTheTransportHasStopped() throws Exception {
     CompletableFuture<KeptAlive> late = new CompletableFuture<>();

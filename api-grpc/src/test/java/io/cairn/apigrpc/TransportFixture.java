@@ -141,7 +141,7 @@ public final class TransportFixture implements AutoCloseable {
         channel(), RawMessages.unary(method), CallOptions.DEFAULT, request);
   }
 
-  /** Expects a failure with this code and, if there is one, this text. */
+  /** Expects a failure with this status code and, if given, this message. */
   static void assertFails(ThrowingCallable call, Status.Code code, @Nullable String text) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(

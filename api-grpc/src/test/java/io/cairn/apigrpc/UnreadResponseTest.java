@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Large responses that their clients do not read, with memory for one of them. */
+/** Tests large responses that clients do not read. The server has memory for one such response. */
 @ParameterizedClass
 @EnumSource(Http2Server.class)
 final class UnreadResponseTest {

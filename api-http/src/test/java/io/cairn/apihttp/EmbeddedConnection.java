@@ -38,7 +38,7 @@ public final class EmbeddedConnection implements AutoCloseable {
     HttpConnectionHandler.handlers(channel, router).forEach(channel.pipeline()::addLast);
   }
 
-  /** Passes {@code bytes} on as one read of the socket. */
+  /** Delivers {@code bytes} as a single socket read. */
   public void send(String bytes) {
     var _ = channel.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
   }
@@ -54,7 +54,7 @@ public final class EmbeddedConnection implements AutoCloseable {
     return text.toString();
   }
 
-  /** Makes the connection behave as if its client did or did not read. */
+  /** Simulates a client that is reading or has stopped reading. */
   public void setWritable(boolean isWritable) {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, isWritable);
     channel.runPendingTasks();

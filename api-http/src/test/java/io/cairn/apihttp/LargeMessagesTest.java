@@ -49,12 +49,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large requests and responses over sockets, with memory for little more than one. */
+/** Tests large requests and responses over sockets. The memory budget fits little more than one
+ * message. */
 final class LargeMessagesTest {
   private static final int LARGE = 200_000;
   private static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
 
-  /** More than the network takes for a client that does not read. */
+  /** More bytes than the network can buffer for a client that does not read. */
   private static final int HUGE = 7_500_000;
 
   private final List<Socket> clients = new ArrayList<>();
@@ -92,7 +93,8 @@ final class LargeMessagesTest {
     transports.forEach(GrpcTransport::stop);
   }
 
-  /** A store with one huge value, which changes nothing; and lanes that run their tasks at once. */
+  /** Creates a stub. A stub store holds one huge value and ignores writes. A stub lane runs tasks
+   * immediately. */
   private static <T> T stub(Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(
@@ -176,7 +178,7 @@ final class LargeMessagesTest {
     assertThat(statusLine(stalled)).startsWith("HTTP/1.1 429 ");
   }
 
-  /** Otherwise many of them would take more memory than there is. */
+  /** Otherwise many such bodies could exhaust memory. */
   @Test
   void bodyOfUnknownLengthCountsAsTheLongest() throws Exception {
     start(1_000_000, 50);
@@ -216,7 +218,7 @@ final class LargeMessagesTest {
     String create = "{\"create_request\":{\"key\":\"" + "AAAA".repeat(LARGE / 4) + "\"}}";
     var _ = begin("POST /v3/watch HTTP/1.1\r\nContent-Length: " + create.length(), create);
 
-    // The first put may overtake the watch. The second one is queued after it.
+    // The first put may overtake the watch. The second put is queued after the watch.
     assertLargeValueIsTaken();
     assertLargeValueIsTaken();
   }
@@ -239,7 +241,7 @@ final class LargeMessagesTest {
     assertThat(received(unread)).isLessThan(HUGE);
   }
 
-  /** A range of parts of one key-value each, of which the last may fail. */
+  /** A range result with one key-value in each part. The last part can be set to fail. */
   private static final class Parts implements LongRangeResult {
     static final int COUNT = 24;
 
@@ -350,7 +352,7 @@ final class LargeMessagesTest {
     assertThat(memory.usedBytes()).isLessThan(3 << 20);
   }
 
-  /** The bytes that come until the connection ends. */
+  /** Counts the bytes received until the connection closes. */
   private static long received(Socket client) {
     long bytes = 0;
     try {
@@ -359,7 +361,7 @@ final class LargeMessagesTest {
         bytes += count;
       }
     } catch (IOException reset) {
-      // Whatever was under way is lost.
+      // Any data in flight is lost.
     }
     return bytes;
   }

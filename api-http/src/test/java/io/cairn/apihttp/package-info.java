@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of the parts; those of whole requests are in {@code end-to-end}. */
+/** Unit tests of the HTTP API. Complete requests are tested in {@code end-to-end}. */
 @NullMarked
 package io.cairn.apihttp;
 

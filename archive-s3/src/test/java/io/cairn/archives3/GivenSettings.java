@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The options of the plugin, as a test gives them. */
+/** Plugin options supplied by a test. */
 record GivenSettings(Map<String, String> given) implements Settings {
   /** Opens a store. Tests never let the SDK look for an instance metadata service. */
   ObjectStore open(String url) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whether the kit notices wrong access control, and blames the rule that it breaks. */
+/** Checks that the kit detects faulty access control, and reports the broken rule. */
 final class AccessKitTest {
   @ParameterizedTest
   @EnumSource

@@ -26,7 +26,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** The kit on a login that has its own users and tokens, and leaves all others to RBAC. */
+/** Runs the kit on a login plugin that has its own users and tokens. The plugin delegates all other
+ * users to RBAC. */
 final class FileLoginKitTest {
   private static final AccessFixture.Credentials IN_FILE =
       new AccessFixture.Credentials("bob", "from the file");

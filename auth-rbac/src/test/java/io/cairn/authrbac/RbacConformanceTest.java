@@ -6,7 +6,7 @@ import io.cairn.authrbac.login.Surroundings;
 import io.cairn.conformancetests.auth.AccessConformance;
 import io.cairn.conformancetests.auth.AccessFixture;
 
-/** The contract of access control, with simple tokens. */
+/** Tests the access control contract with simple tokens. */
 final class RbacConformanceTest extends AccessConformance {
   @Override
   protected AccessFixture fixture() {

@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Stored rows that can be scanned once, which is all that loading access control needs. */
+/** Stored rows that can be scanned once. One scan is enough to load the access control state. */
 public final class Rows implements StorageView, Cursor {
   private final NavigableMap<Bytes, Bytes> rows = new TreeMap<>();
   private Bytes key = Bytes.EMPTY;

@@ -29,9 +29,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Access control that is wrong in one way. */
+/** Access control with one injected fault. */
 record WrongAccess(Flaw flaw) implements AccessFixture {
-  /** What is wrong; the first word is the rule that it breaks. */
+  /** The faults. Each name starts with the rule that the fault breaks. */
   enum Flaw {
     A1_NUMBERS_USERS_FOR_ITSELF,
     A2_FORGETS_ROLES,

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of LMDB's particular behaviour, which the suite does not know. */
+/** Tests LMDB-specific behaviour that the conformance suite does not cover. */
 final class LmdbEngineTest {
   private static final Table TABLE = new Table("records", KeyOrder.ASCENDING);
   private static final int RECORDS = 2000;
@@ -106,7 +106,7 @@ final class LmdbEngineTest {
         .hasMessageContaining("data.mdb");
   }
 
-  /** A commit that gives a page back leaves a file that ends before the last page ever taken. */
+  /** After a commit frees a page, the file can end before the highest page ever allocated. */
   @Test
   void fileWithoutItsFreePagesIsOpened() throws IOException {
     Path directory = stored();
@@ -270,7 +270,7 @@ final class LmdbEngineTest {
           batch.add(new Mutation.Put(TABLE, key, noise(i, 300)));
           live.add(key);
         }
-        // As after a compaction: most old keys are gone, and single ones remain.
+        // Simulate a compaction: delete most old keys and leave a scattered few.
         while (live.size() > 3000) {
           batch.add(new Mutation.Delete(TABLE, live.remove(random.nextInt(live.size() / 2))));
         }

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A JVM loads the libraries once, so the test starts one, with the flags of an embedder. */
+/** A JVM loads the libraries only once, so the test starts a new JVM with the flags of an embedding
+ * application. */
 final class LmdbLibraryTest {
   @TempDir Path temporary;
 
@@ -62,7 +63,7 @@ final class LmdbLibraryTest {
           new LmdbBackend()
               .open(new StorageOptions(home, List.of(table), 4 << 20, home.resolve("native")));
       engine.commit(List.of(new Mutation.Put(table, Bytes.utf8("k"), Bytes.utf8("v"))));
-      // Without the shutdown hooks, files that were extracted would remain.
+      // Skip the shutdown hooks, so that any extracted files remain.
       Runtime.getRuntime().halt(0);
     }
   }

@@ -41,7 +41,8 @@ final class MemoryEngineTest {
     }
   }
 
-  /** The number of times the key is found, as long as views are not refused. */
+  /** Looks up the key until the engine refuses a view or the number of matches is not 1. Returns
+   * the last number of matches. */
   private static int found(MemoryEngine engine) {
     int[] found = {1};
     while (true) {

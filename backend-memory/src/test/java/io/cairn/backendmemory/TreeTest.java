@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The shape of the tree, which the suite cannot test. */
+/** Tests the shape of the tree, which the conformance suite cannot see. */
 final class TreeTest {
 
   @Test
@@ -54,7 +54,8 @@ final class TreeTest {
   }
 
   /**
-   * The first key of a branch is then no lower bound any more, which must not affect the search.
+   * After such a split, the first key of a branch is no longer a lower bound. Searches must still
+   * work.
    */
   @Test
   void keysAreFoundWhereDescendingKeysHaveSplitTheFirstChild() {

@@ -40,9 +40,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Tests of RocksDB's particular behaviour, which the suite does not know. */
+/** Tests RocksDB-specific behaviour that the conformance suite does not cover. */
 final class RocksDbEngineTest {
-  /** More merges than can follow each other while one file is opened. */
+  /** An upper bound on the number of merges that can complete while one file is being opened. */
   private static final int MERGES_MAX = 10;
 
   private static final Table TABLE = new Table("records", KeyOrder.ASCENDING);
@@ -149,9 +149,9 @@ final class RocksDbEngineTest {
   }
 
   /**
-   * The full buffer is flushed by itself from the next commit on, and that commit by the barrier,
-   * which must not take the first flush for its own. Whether RocksDB confuses them depends on where
-   * it has its tables in memory, hence the repetitions.
+   * The commit after a full buffer starts an automatic flush. The barrier must flush that commit
+   * too, and must not mistake the automatic flush for its own. The test repeats because RocksDB
+   * confuses the two flushes only for some memory addresses of its tables.
    */
   @RepeatedTest(8)
   void barrierCompletesAfterAutomaticFlushInProgress() throws Exception {
@@ -180,9 +180,9 @@ final class RocksDbEngineTest {
   }
 
   /**
-   * What RocksDB finds in the files while an engine has them open, and so after a crash. A merge of
-   * that engine may remove a file between reading the manifest and opening the file; the next
-   * manifest names its successor.
+   * Reads a key from the files of an open engine, which shows what would survive a crash. A
+   * concurrent merge may remove a file after this method has read the manifest. The next manifest
+   * then names the replacement file.
    */
   private byte @Nullable [] inFiles(Table table, Bytes key) throws RocksDBException {
     for (int merges = 0; ; merges++) {
@@ -254,8 +254,8 @@ final class RocksDbEngineTest {
   }
 
   /**
-   * A merge that is cancelled leaves the old files, and takes no time. One that ends before close
-   * cancels it shows nothing, so there are several attempts.
+   * A cancelled merge returns immediately and leaves the old files. The test makes several
+   * attempts, because a merge may finish before close can cancel it.
    */
   @Test
   void closeCancelsARunningMerge() throws Exception {
@@ -287,7 +287,7 @@ final class RocksDbEngineTest {
     assertThat(cancelled).isTrue();
   }
 
-  /** RocksDB would rewrite the whole store once, and begins with that when a view is closed. */
+  /** Otherwise closing a view would make RocksDB start a one-time rewrite of the whole store. */
   @Test
   void filesThatWereMovedToTheLastLevelAreLeftAlone() throws Exception {
     Path directory = stored();
@@ -306,13 +306,14 @@ final class RocksDbEngineTest {
   }
 
   /**
-   * Returns when no compaction is pending or running. One that has just ended still counts as
-   * running while it removes old files, although {@code compactRange} has returned.
+   * Waits until no compaction is pending or running. A compaction still counts as running while it
+   * removes old files, even after {@code compactRange} has returned.
    */
   private static void awaitCompactions(RocksDB database, ColumnFamilyHandle family)
       throws RocksDBException {
     long deadline = System.nanoTime() + DEADLINE_NANOS;
-    // In this order: a compaction counts as running before it stops being pending.
+    // The order of the checks matters: a compaction counts as running before it stops being
+    // pending.
     while (database.getLongProperty(family, "rocksdb.compaction-pending") != 0
         || database.getLongProperty("rocksdb.num-running-compactions") != 0) {
       assertThat(System.nanoTime() - deadline).as("time over the deadline").isNegative();
@@ -356,7 +357,8 @@ final class RocksDbEngineTest {
     return Bytes.of(value);
   }
 
-  /** The engine's size as soon as it is at most {@code bytes}, or its size after a timeout. */
+  /** Waits until the engine's size is at most {@code bytes} or a timeout expires, and returns the
+   * size. */
   private static long allocatedOnceAtMost(StorageEngine engine, long bytes) {
     long deadline = System.nanoTime() + DEADLINE_NANOS;
     long allocated = engine.size().allocatedBytes();
@@ -367,7 +369,8 @@ final class RocksDbEngineTest {
     return allocated;
   }
 
-  /** A merge that fills the disk ends all writing, so it is refused while there is still room. */
+  /** A merge that filled the disk would stop all writes, so the engine refuses the merge in
+   * advance. */
   @Test
   void mergeNeedsRoomForAllData() {
     long live = 1 << 30;

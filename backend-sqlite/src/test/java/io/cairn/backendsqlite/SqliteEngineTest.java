@@ -35,7 +35,7 @@ import org.sqlite.JDBC;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
-/** Tests of SQLite's particular behaviour, which the suite does not know. */
+/** Tests SQLite-specific behaviour that the conformance suite does not cover. */
 @Tag("slow")
 final class SqliteEngineTest {
   private static final Table TABLE = new Table("records", KeyOrder.ASCENDING);
@@ -43,8 +43,8 @@ final class SqliteEngineTest {
   private static final int MEBIBYTES = 320;
 
   /**
-   * Far less than everything written. When the log restarts depends on when the scheduler leaves a
-   * moment without a view.
+   * A loose bound, but far below the total written. The log restarts only when no view is open,
+   * which depends on thread scheduling.
    */
   private static final long LOG_BYTES_EXPECTED_MAX = 192L << 20;
 
@@ -288,7 +288,7 @@ final class SqliteEngineTest {
         .isInstanceOf(StorageException.Full.class)
         .hasMessageContaining("somewhere/data.sqlite")
         .hasMessageContaining("free space");
-    // A start on a full disk.
+    // This error occurs at startup on a full disk.
     assertThat(failure(SQLiteErrorCode.SQLITE_IOERR_SHMSIZE))
         .isInstanceOf(StorageException.Full.class);
     assertThat(

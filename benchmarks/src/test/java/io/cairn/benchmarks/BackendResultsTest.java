@@ -12,7 +12,7 @@ final class BackendResultsTest {
   void tableHoldsMediansOfRatiosWithinRounds() throws UsageException {
     Row put = Row.parse(List.of("put:256")).getFirst();
     BackendResults results = new BackendResults("rocksdb", "etcd");
-    // lmdb to rocksdb: 0.5, 2 and 0.8; the ratio of the medians would be 0.4.
+    // The ratios of lmdb to rocksdb are 0.5, 2 and 0.8; the ratio of the medians would be 0.4.
     round(results, put, 10, 100, 50);
     round(results, put, 20, 20, 40);
     round(results, put, 30, 200, 160);

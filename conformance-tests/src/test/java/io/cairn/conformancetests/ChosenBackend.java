@@ -11,7 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A backend for jars, with the flaw that the file {@code flaw} beside its class names. */
+/** A backend to package in a jar. The file {@code flaw} next to the class file selects its flaw. */
 public final class ChosenBackend implements StorageBackend {
   private final ModelBackend model = new ModelBackend(chosen());
 

@@ -4,10 +4,11 @@ package io.cairn.conformancetests;
 import java.util.stream.Stream;
 
 /**
- * The faults of a {@link ModelBackend}; the first word names the rule that each breaks.
+ * The faults of a {@link ModelBackend}. Each name starts with the rule that the fault breaks.
  *
- * <p>A build tries a part of them, drawn by {@code -Dcairn.run} or by chance; {@code
- * -Dcairn.flaws=all} tries every one, and {@code -Dcairn.flaws=S4_TABLES_SURVIVE_APART} that one.
+ * <p>A build tries some faults, chosen at random unless {@code -Dcairn.run} sets the seed. {@code
+ * -Dcairn.flaws=all} tries every one, and {@code -Dcairn.flaws=S4_TABLES_SURVIVE_APART} tries only
+ * the named fault.
  */
 enum Flaw {
   S1_BYTES_ARE_SIGNED,

@@ -7,7 +7,7 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
 import java.util.List;
 
-/** A backend whose barriers miss the last commit, found by name in another process. */
+/** A backend whose barriers miss the last commit. Another process loads it by name. */
 public final class ForgetfulBackend implements StorageBackend {
   private final ModelBackend model = new ModelBackend(Flaw.S4_A_BARRIER_MISSES_THE_LAST_COMMIT);
 

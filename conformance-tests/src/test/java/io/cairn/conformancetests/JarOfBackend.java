@@ -16,18 +16,19 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Jars like those of a backend's author. */
+/** Builds jars like those that the author of a backend would supply. */
 public final class JarOfBackend {
   private static final List<String> PARTS = List.of("ChosenBackend", "Flaw", "Model", "Wrong");
 
   private JarOfBackend() {}
 
-  /** The model with the flaw of this name, or with none. */
+  /** Writes a jar that contains the model backend with the named flaw, or without a flaw if the
+   * name is null. */
   public static Path write(Path jar, @Nullable String flaw) throws IOException {
     return write(jar, flaw, ChosenBackend.class.getName());
   }
 
-  /** As above, but its service file names {@code listed}. */
+  /** Writes a jar of the model backend, with {@code listed} as the entry in the service file. */
   public static Path write(Path jar, @Nullable String flaw, String listed) throws IOException {
     try (OutputStream file = Files.newOutputStream(jar);
         JarOutputStream out = new JarOutputStream(file)) {
@@ -36,13 +37,14 @@ public final class JarOfBackend {
         add(out, folder(ChosenBackend.class) + "/flaw", flaw);
       }
       addPackage(out, ChosenBackend.class, name -> PARTS.stream().anyMatch(name::startsWith));
-      // The classes that faulty engines need; a jar has all it needs except for the SPI.
+      // Add the classes that faulty engines need. A jar contains all its dependencies except the
+      // SPI.
       addPackage(out, ForwardingEngine.class, name -> true);
     }
     return jar;
   }
 
-  /** The classes beside {@code sample} whose names are wanted, without tests. */
+  /** Adds the non-test classes in the package of {@code sample} whose names match the predicate. */
   private static void addPackage(JarOutputStream out, Class<?> sample, Predicate<String> isWanted)
       throws IOException {
     String folder = folder(sample);

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sorted maps that are copied by every commit, and a file that every barrier writes anew. */
+/** An engine of sorted maps. Every commit copies the maps, and every barrier rewrites one file. */
 final class ModelEngine implements StorageEngine {
   /** Every table's entries; neither map is changed once it is published. */
   private volatile Map<Table, NavigableMap<Bytes, Bytes>> published = new LinkedHashMap<>();
@@ -74,7 +74,7 @@ final class ModelEngine implements StorageEngine {
     Set<Table> copied = new HashSet<>();
     try {
       for (Mutation mutation : batch) {
-        // Copied only the first time, unless partial commits are to be visible.
+        // Copy a table only at its first mutation, unless partial commits must be visible.
         if (copied.add(mutation.table()) || partsShow(mutation)) {
           next.compute(mutation.table(), (table, entries) -> copy(entries));
         }
@@ -95,7 +95,8 @@ final class ModelEngine implements StorageEngine {
     published = next;
   }
 
-  /** Not where tables are large, since each part is a copy. */
+  /** Whether to expose a partial commit. Large tables are excluded, because each part requires a
+   * copy. */
   private boolean partsShow(Mutation mutation) {
     return has(Flaw.S3_PARTS_OF_A_BATCH_SHOW) && mutation.table().keys() == KeyOrder.ANY;
   }
@@ -144,7 +145,7 @@ final class ModelEngine implements StorageEngine {
   public synchronized void reclaim() {
     requireUsable();
     if (has(Flaw.S10_RECLAIMING_BLOCKS_COMMITS)) {
-      // Stands for a rewrite of all data at 20 MB/s, under the lock of the commits.
+      // Simulate a rewrite of all data at 20 MB/s while holding the commit lock.
       long end = System.nanoTime() + size().inUseBytes() * 50;
       while (System.nanoTime() < end) {
         LockSupport.parkNanos(end - System.nanoTime());

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The whole content of an engine with its checksum in one file, and a lock beside it. */
+/** One file that holds an engine's whole content and a checksum, plus a separate lock file. */
 final class ModelFile implements AutoCloseable {
   private final Path directory;
   private final @Nullable DirectoryLock lock;

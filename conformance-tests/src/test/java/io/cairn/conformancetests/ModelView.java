@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The maps of one moment. */
+/** A point-in-time view of the maps. */
 final class ModelView implements StorageView {
   private final Supplier<Map<Table, NavigableMap<Bytes, Bytes>>> source;
   private @Nullable Map<Table, NavigableMap<Bytes, Bytes>> state;

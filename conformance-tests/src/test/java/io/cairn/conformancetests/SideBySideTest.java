@@ -30,7 +30,8 @@ final class SideBySideTest {
   }
 
   /**
-   * The others concern operations that this work never does: partial commits, damage, many views or
+   * The other flaws involve cases that this workload does not cover: partial commits, damage, many
+   * views or
    * cursors at a time, long ranges.
    */
   @ParameterizedTest

@@ -98,7 +98,7 @@ final class StorageConformanceTest {
         .hasSizeGreaterThanOrEqualTo(WRONG_BACKENDS_MIN);
   }
 
-  /** Fails, so nothing but this class runs it. */
+  /** This suite is meant to fail, so only the enclosing test runs it. */
   static final class KilledForgetfulBackend extends StorageCrashConformance {
     @Override
     protected StorageFixture fixture() {
@@ -106,7 +106,7 @@ final class StorageConformanceTest {
     }
   }
 
-  /** As above. */
+  /** This suite is also meant to fail, so only the enclosing test runs it. */
   static final class VisitedUnlockingBackend extends StorageCrashConformance {
     @Override
     protected StorageFixture fixture() {

@@ -12,7 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** A backend that loses its lock when it refuses a second engine, a likely accident. */
+/** A backend that loses its lock when it refuses a second engine. This bug is easy to introduce. */
 public final class UnlockingBackend implements StorageBackend {
   private final ModelBackend model = new ModelBackend();
 

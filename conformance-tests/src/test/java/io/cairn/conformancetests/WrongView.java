@@ -23,7 +23,7 @@ final class WrongView implements StorageView {
   private final Thread opener = Thread.currentThread();
   private @Nullable WrongCursor cursor;
 
-  /** The thread that has opened it; cursors of others are another rule. */
+  /** The thread that opened the cursor. A different rule covers the cursors of other threads. */
   private @Nullable Thread scanner;
 
   WrongView(StorageEngine engine, Flaw flaw) {
@@ -114,7 +114,7 @@ final class WrongView implements StorageView {
     closed = true;
   }
 
-  /** Reports an entry again after the end, unless there was none. */
+  /** A cursor that returns an entry again after reaching the end, unless its range was empty. */
   private static final class CircularCursor implements ForwardingCursor {
     private final Cursor cursor;
     private boolean visited;
@@ -141,7 +141,7 @@ final class WrongView implements StorageView {
     }
   }
 
-  /** Ends after so many entries. */
+  /** A cursor that stops after a given number of entries. */
   private static final class WrongCursor implements ForwardingCursor {
     private final Cursor cursor;
     private int left;

@@ -115,7 +115,7 @@ final class ArchiveCommandsTest {
         files(archive).stream().filter(file -> file.toString().endsWith(".base")).count() >= count);
   }
 
-  /** The time limit of the test ends a wait in vain. */
+  /** Waits for the condition. The test's timeout limits the wait. */
   private static void await(Callable<Boolean> condition) throws Exception {
     while (!condition.call()) {
       var _ = new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);

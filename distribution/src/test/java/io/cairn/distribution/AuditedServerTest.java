@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a whole server writes to its audit log. */
+/** Tests what a whole server writes to its audit log. */
 final class AuditedServerTest {
   private static final long SECONDS_MAX = 60;
   private static final String PASSWORD = "correct horse battery";
@@ -110,7 +110,7 @@ final class AuditedServerTest {
     return line.has(name) ? line.get(name).getAsString() : "";
   }
 
-  /** Returns the token that it has used. */
+  /** Sends requests on the channel, and returns the token that was used. */
   private static String use(ManagedChannel channel) {
     AuthGrpc.AuthBlockingStub auth =
         AuthGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that start again with a data directory on which nothing depends. */
+/** Tests restarts with a data directory that can safely be discarded. */
 final class BeginAnewTest {
   @TempDir Path scratch;
   private Path logs = Path.of("unset");

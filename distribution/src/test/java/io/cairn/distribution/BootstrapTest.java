@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Server flags, section 8. Ids were computed by etcd for the same addresses. */
+/** Tests the bootstrap flags. The expected IDs were computed by etcd for the same addresses. */
 final class BootstrapTest {
   private static final String A = "http://127.0.0.1:2380";
   private static final String B = "http://127.0.0.2:2380";

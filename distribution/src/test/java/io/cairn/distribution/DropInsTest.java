@@ -27,7 +27,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Third-party jars, with every error that must name the jar. */
+/** Tests the loading of third-party jars, including every error that must name the jar. */
 final class DropInsTest {
   private static final String VERSION = "PluginDescriptor.SPI_VERSION";
 
@@ -173,7 +173,7 @@ final class DropInsTest {
             Map.of());
   }
 
-  /** Compiles a backend called {@code Clay} and puts it into the folder as a jar. */
+  /** Compiles a backend called {@code Clay} and puts it into the directory as a jar. */
   private void plugin(String name, String version, String more) throws IOException {
     Path source = temporary.resolve("Clay.java");
     Files.writeString(

@@ -42,7 +42,7 @@ final class LogDirectoryTest {
     assertThat(link).doesNotExist();
   }
 
-  /** Scripts for etcd often name the place where the log lies without the option. */
+  /** Scripts for etcd often set the option to the log's default location. */
   @Test
   void directoryOfTheDataDirectoryMayBeNamed() throws Exception {
     prepare(Optional.of(link));
@@ -84,7 +84,7 @@ final class LogDirectoryTest {
         .hasMessageContaining("holds the log of another member");
   }
 
-  /** The operator may have named the root of a disk that others use, too. */
+  /** The operator may have named the root of a disk that also holds other data. */
   @Test
   void removalLeavesWhatIsNotOfTheLog() throws Exception {
     prepare(Optional.of(target));

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.FieldSource;
  * A member that has run either recovers everything or refuses to start, whichever of its files are
  * deleted or emptied. {@code WalTest} tries the subsets of a longer log's segments.
  *
- * <p>The rows cover each backend, each past and both places of the log. With {@code
- * -Dcairn.missing-files=all} they are all combinations, which takes minutes.
+ * <p>The rows cover each backend, each {@link Past} and both locations of the log. With {@code
+ * -Dcairn.missing-files=all} they cover all combinations, which takes minutes.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
@@ -46,17 +46,18 @@ final class MissingFilesTest {
   private static final int WRITES = 20;
   private static final String ANY_PORT = "http://127.0.0.1:0";
 
-  /** A member that has joined and lost its identity first asks its cluster, which is down here. */
+  /** A joined member that has lost its identity first queries its cluster. In this test the cluster
+   * is down. */
   private static final String REFUSAL =
       "(?is).*(restore|add it again|mounted|cannot fetch cluster info).*";
 
-  /** How the member came by its state. */
+  /** How the member obtained its state. */
   enum Past {
     ALONE,
     RESTORED,
-    /** It has founded a cluster, which another member has joined. */
+    /** The member has founded a cluster, which another member has joined. */
     CLUSTERED,
-    /** It has joined a cluster and installed a snapshot. */
+    /** The member has joined a cluster and installed a snapshot. */
     INSTALLED
   }
 
@@ -122,8 +123,9 @@ final class MissingFilesTest {
   }
 
   /**
-   * Every subset of the directory's parts; and every file of the log and of the engine, alone and
-   * together with the other of these two directories.
+   * Returns the sets of paths to damage. These include every subset of the data directory's parts.
+   * Each log file also appears alone and with the engine directory, and each engine file alone and
+   * with the log directory.
    */
   private List<List<Path>> damages(Row row) throws IOException {
     Path member = scratch.resolve("tested/data/member");
@@ -156,7 +158,7 @@ final class MissingFilesTest {
     return damages;
   }
 
-  /** Whether nothing is left that could tell the directory from that of a new member. */
+  /** Whether the data directory is indistinguishable from that of a new member. */
   private boolean isNew(Row row) throws IOException {
     Path log = scratch.resolve("tested/log");
     return list(scratch.resolve("tested/data/member")).stream()
@@ -164,7 +166,7 @@ final class MissingFilesTest {
         && !(row.hasWalDir() && Files.exists(log) && !list(log).isEmpty());
   }
 
-  /** Starts the member until it has recovered, which needs no other member, and stops it. */
+  /** Starts the member, waits for recovery, and stops the member. Recovery needs no peers. */
   private String recover() throws Exception {
     ServerConfig config = Configuration.read(options, Map.of()).resolve();
     Server server = Server.of(config, Main.open(config.log()));
@@ -180,7 +182,7 @@ final class MissingFilesTest {
             kernel.published().state().revision(), kernel.members().membership().members().size());
   }
 
-  /** Gives the member its past, and leaves it stopped. */
+  /** Takes the member through the row's {@link Past}, and leaves the member stopped. */
   private void run(Row row) throws Exception {
     String own = freeUrl();
     String other = freeUrl();

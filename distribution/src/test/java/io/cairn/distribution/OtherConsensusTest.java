@@ -59,10 +59,10 @@ final class OtherConsensusTest {
         "--log-outputs=/dev/null");
   }
 
-  /** What the server has called. */
+  /** The calls that the server has made. */
   private static final List<String> CALLS = new ArrayList<>();
 
-  /** Lends the work to Raft, but is no class that the server could have been written for. */
+  /** Delegates to Raft through a class that the server cannot know. */
   @Module
   interface OtherConsensusModule {
     @Provides

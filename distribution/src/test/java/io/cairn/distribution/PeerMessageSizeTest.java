@@ -8,12 +8,13 @@ import io.cairn.networkgrpc.GrpcNetworkPlugin;
 import org.junit.jupiter.api.Test;
 
 final class PeerMessageSizeTest {
-  /** What smaller entries and other messages of the same step add to the frame of an entry. */
+  /** The bytes that smaller entries and other messages of the same step add to an entry's frame. */
   private static final int OTHER_MESSAGES = 2 << 20;
 
   /**
-   * Another member may accept larger requests, or this one did. A follower never gets past an entry
-   * that the leader does not send, and closes the connection to a leader that sends it too much.
+   * An entry may exceed this member's request limit, because a peer or an earlier run may have a
+   * higher limit. If the leader cannot send an entry, the follower is stuck. If a message is too
+   * large, the follower closes the connection.
    */
   @Test
   void anyEntryOfTheLogFitsWhateverThisMemberAcceptsFromClients() {

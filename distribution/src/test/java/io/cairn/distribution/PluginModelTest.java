@@ -60,7 +60,7 @@ final class PluginModelTest {
     return PluginDescriptor.of(name, kind, PluginDescriptor.SPI_VERSION, "for a test");
   }
 
-  /** Accepts the name of the plugin as the password of any user, and grants it as a role. */
+  /** Accepts the name of the plugin as the password of any user, and grants that name as a role. */
   private record Login(String name) implements LoginPlugin {
     @Override
     public PluginDescriptor descriptor() {

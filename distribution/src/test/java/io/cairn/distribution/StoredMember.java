@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A copy of all files of a stopped member, which a test can put back after it has damaged them. */
+/** A copy of all files of a stopped member. A test can restore the copy after damaging the
+ * originals. */
 final class StoredMember {
   private static final byte[] ZEROS = new byte[4096];
 

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole servers whose connections are secured, with clients of etcd's API. */
+/** Tests whole servers over TLS, using etcd API clients. */
 @Tag("slow")
 final class TlsServersTest {
   private static final long SECONDS_MAX = 60;
@@ -103,7 +103,8 @@ final class TlsServersTest {
     return EmbeddedServer.start(options.toArray(String[]::new));
   }
 
-  /** A client with a connection of its own, that shows {@code name} and trusts {@code bundle}. */
+  /** A client with its own connection. It presents the certificate {@code name} and trusts {@code
+   * bundle}. */
   private final class Client implements AutoCloseable {
     private final ManagedChannel channel;
 
@@ -130,7 +131,8 @@ final class TlsServersTest {
       return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    /** Watches the keys between; an error of the stream comes as a response with its text. */
+    /** Watches the keys between {@code from} and {@code to}. A stream error is queued as a response
+     * that holds the error message. */
     BlockingQueue<WatchResponse> watch(String from, String to) {
       BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
       StreamObserver<WatchRequest> requests =
@@ -150,7 +152,7 @@ final class TlsServersTest {
 
                     @Override
                     public void onCompleted() {
-                      // The client ends it.
+                      // The client closes the stream.
                     }
                   });
       requests.onNext(
@@ -219,7 +221,8 @@ final class TlsServersTest {
     }
   }
 
-  /** Trust the old authority, then both, then the new one; no request fails meanwhile. */
+  /** The members trust the old CA, then both CAs, then only the new CA. No request may fail during
+   * the rotation. */
   @Test
   void membersLiveThroughTheExchangeOfTheirAuthority() throws Exception {
     CertificateAuthority former = CertificateAuthority.create("former", 2);
@@ -300,7 +303,8 @@ final class TlsServersTest {
     }
   }
 
-  /** Users without passwords, as certificates make them; ann may do what she likes below a/. */
+  /** Creates passwordless users for certificate authentication. The user ann has full access to the
+   * prefix a/. */
   private static void setUpUsers(AuthGrpc.AuthBlockingStub auth) {
     ByteString from = ByteString.copyFromUtf8("a/");
     for (String name : List.of("root", "ann")) {
@@ -390,7 +394,7 @@ final class TlsServersTest {
     }
   }
 
-  /** Puts over a new connection each time, to one member after the other; none may fail. */
+  /** Sends puts to the members in turn, each over a new connection. Every put must succeed. */
   private int putUntil(AtomicBoolean isOver) {
     int puts = 0;
     while (!isOver.get()) {
@@ -405,7 +409,7 @@ final class TlsServersTest {
     return puts;
   }
 
-  /** Comes back once every member lets a client of that name in. */
+  /** Waits until every member accepts a client with this name. */
   private void awaitAccepted(String name) throws IOException {
     for (EmbeddedServer server : servers) {
       try (Client client = new Client(server, name, "both.crt")) {

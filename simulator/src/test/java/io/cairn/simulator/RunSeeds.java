@@ -5,11 +5,12 @@ import io.cairn.conformancetests.Seeds;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Seeds that every run repeats, and fresh ones, so that every run also explores. */
+/** Supplies fixed seeds plus fresh ones, so that every run also covers new cases. */
 public final class RunSeeds {
   private RunSeeds() {}
 
-  /** The seeds from 1 to {@code repeated} and those of this run; or the one that is replayed. */
+  /** Returns the seeds 1 to {@code repeated} plus this run's fresh seeds. In a replay, returns only
+   * the replayed seed. */
   public static Stream<Long> with(int repeated) {
     return System.getProperty("cairn.seed") != null
         ? Seeds.ofThisRun()

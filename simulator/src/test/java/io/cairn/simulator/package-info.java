@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What tests of the simulator share. */
+/** Shared utilities for the simulator's tests. */
 @NullMarked
 package io.cairn.simulator;
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Large requests over a socket, with a budget for one. */
+/** Tests large requests over a socket. The memory budget fits one such request. */
 final class RequestReaderTest {
 
   private static final int LARGE = 600_000;
@@ -119,7 +119,8 @@ final class RequestReaderTest {
     ListenableFuture<PutResponse> second = put(client, "second", LARGE);
     ListenableFuture<PutResponse> small = put(client, "small", SMALL);
 
-    // On the same connection, behind the first frames of the second request.
+    // The small request arrives on the same connection, after the first frames of the second
+    // request.
     assertThat(asked()).isEqualTo("small 10000");
     answer();
     assertAnswered(first);
@@ -199,7 +200,7 @@ final class RequestReaderTest {
         .isInstanceOf(ExecutionException.class);
   }
 
-  /** Its requests are released as soon as they have been read, while the stream continues. */
+  /** A stream releases the memory of each request as soon as the request has been read. */
   @Test
   void streamReleasesMemoryOfProcessedRequests() throws Exception {
     TransportFixture.Client client = connect();
@@ -224,7 +225,8 @@ final class RequestReaderTest {
     assertAnswered(put);
   }
 
-  /** Otherwise a stream with many large requests could send as much while the next one waits. */
+  /** Otherwise, after many large requests, a client could send their combined size while its next
+   * request waits. */
   @Test
   void windowOfStreamDoesNotGrowWithEachLargeRequest() throws Exception {
     int count = 5;
@@ -254,7 +256,7 @@ final class RequestReaderTest {
     }
   }
 
-  /** Its client may be suspended, or gone without a word. */
+  /** The client may be suspended, or may have vanished without closing the connection. */
   @Test
   void stalledRequestReleasesItsMemoryWhenOthersWait() throws Exception {
     start(50);
@@ -304,7 +306,7 @@ final class RequestReaderTest {
 
     @Override
     public void onError(Throwable failure) {
-      // The end of the test.
+      // The test is shutting down.
     }
 
     @Override

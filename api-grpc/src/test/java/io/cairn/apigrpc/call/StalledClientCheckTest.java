@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that take their response, or do not, in virtual time. */
+/** Tests the detection of clients that stop reading their response, in virtual time. */
 final class StalledClientCheckTest {
   private static final int STALLED_MILLIS = 1000;
 
@@ -101,7 +101,8 @@ final class StalledClientCheckTest {
     assertThat(isCutOff).isTrue();
   }
 
-  /** Its result cannot be read again, so it does not wait. */
+  /** The result of a write cannot be read again, so the write is refused memory instead of being
+   * queued. */
   @Test
   void refusedWriteCountsAsWaiting() {
     var _ = begin();

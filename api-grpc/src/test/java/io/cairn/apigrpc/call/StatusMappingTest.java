@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The table of refusals, row by row: codes and texts are wire format. */
+/** Tests each row of the status mapping. The codes and messages are part of the wire format. */
 final class StatusMappingTest {
 
   record Row(Reason reason, Code code, String text) {}
@@ -55,7 +55,7 @@ final class StatusMappingTest {
               new Reason.RequestTooLarge(),
               Code.INVALID_ARGUMENT,
               "etcdserver: request is too large"),
-          // Sent with another code than etcd declares for it.
+          // The code that is sent differs from the code that etcd declares for this error.
           new Row(new Reason.TooManyRequests(), Code.UNKNOWN, "etcdserver: too many requests"),
           new Row(
               new Reason.StreamCannotSort(),
@@ -205,7 +205,7 @@ final class StatusMappingTest {
               new Reason.PeerUrlExists(),
               Code.FAILED_PRECONDITION,
               "etcdserver: Peer URLs already exists"),
-          // Sent with another code than etcd declares for it.
+          // The code that is sent differs from the code that etcd declares for this error.
           new Row(
               new Reason.NotEnoughStarted(),
               Code.UNKNOWN,
@@ -347,7 +347,7 @@ final class StatusMappingTest {
           new CancelRow(
               new Reason.UserEmpty(),
               "rpc error: code = InvalidArgument desc = etcdserver: user name is empty"),
-          // Everything unexpected looks like denied permission.
+          // Any unexpected reason is reported as a denied permission.
           new CancelRow(
               new Reason.UserNotFound(),
               "rpc error: code = PermissionDenied desc = etcdserver: permission denied"));

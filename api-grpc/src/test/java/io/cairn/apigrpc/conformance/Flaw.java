@@ -5,9 +5,9 @@ import io.cairn.conformancetests.PlantedFlaws;
 import java.util.stream.Stream;
 
 /**
- * The faults of a {@link WrongTransport}; the first word names the rule that each breaks.
+ * The faults of a {@link WrongTransport}. Each name starts with the rule that the fault breaks.
  *
- * <p>A build tries two of them, drawn by {@code -Dcairn.run} or by chance; {@code
+ * <p>A build tries two faults, chosen at random unless {@code -Dcairn.run} sets the seed. {@code
  * -Dcairn.flaws=all} tries every one.
  */
 enum Flaw {

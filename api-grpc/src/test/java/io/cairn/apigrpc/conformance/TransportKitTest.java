@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the kit detects a faulty transport, and reports the rule that it breaks. */
+/** Checks that the kit detects a faulty transport, and reports the broken rule. */
 final class TransportKitTest {
-  /** Missing results need not be awaited for long. */
+  /** A short timeout, because some results are expected never to arrive. */
   private static final Duration SHORT = Duration.ofSeconds(2);
 
   @BeforeAll
@@ -44,7 +44,7 @@ final class TransportKitTest {
         .contains(flaw.rule());
   }
 
-  /** A descriptor with a name that breaks P4 cannot be created. */
+  /** P4 has no flaw, because a descriptor with an invalid name cannot be created. */
   @Test
   void everyRuleHasAFlaw() {
     assertThat(List.of(Flaw.values()))

@@ -25,7 +25,7 @@ import io.cairn.spi.store.WatchService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Requests and results as a transport with one fault passes them on. */
+/** Alters requests and results as a transport with one fault would. */
 record WrongStore(Flaw flaw, StoreService right) implements StoreService {
   @Override
   public KvService kv() {

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A correct transport with one fault added; several transports if the fault needs one for each
- * address.
+ * Adds one fault to a correct transport. Some faults need a separate transport for each address.
  */
 final class WrongTransport implements Transport {
   private static final int REQUEST_BYTES = 64 << 20;

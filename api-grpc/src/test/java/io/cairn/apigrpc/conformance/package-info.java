@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The gRPC transport against the published contract of transports, and the contract's kit against
+ * Tests the gRPC transport against the published transport contract, and the conformance kit
+ * against
  * faulty transports.
  *
- * <p>It must never know how the transport is built. Start reading at {@link
+ * <p>This package must not depend on the transport's internals. Start reading at {@link
  * io.cairn.apigrpc.conformance.GrpcFixture}.
  */
 @NullMarked

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The queue of large requests. */
+/** Tests the queueing of large requests. */
 final class RequestMemoryLimiterTest {
 
   private final RequestMemoryLimiter room = new RequestMemoryLimiter(100, 1000);

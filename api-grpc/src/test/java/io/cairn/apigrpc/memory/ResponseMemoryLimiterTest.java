@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The memory of large responses, in virtual time. */
+/** Tests the memory limit for large responses, in virtual time. */
 final class ResponseMemoryLimiterTest {
 
   private final EmbeddedChannel channel = new EmbeddedChannel();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The calls that send long responses, and those that wait, in virtual time. */
+/** Tests how calls with long responses acquire and wait for slots, in virtual time. */
 final class StreamingSlotsTest {
 
   private static final long STALLED_MILLIS = 1000;

@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The memory of watch streams, in virtual time. */
+/** Tests the memory limit for watch streams, in virtual time. */
 final class WatchMemoryLimiterTest {
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final MockTicker ticker = Ticker.newMockTicker();
 
-  /** Room for 100 bytes of events. */
+  /** Allows 100 bytes of events. */
   private final WatchMemoryLimiter limiter = new WatchMemoryLimiter(200, ticker);
 
   private final List<String> readAgain = new ArrayList<>();

@@ -30,13 +30,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The codes with which calls are counted. */
+/** Tests the status codes under which calls are counted. */
 final class CallMetricsTest {
   private final CallMetrics metrics = new CallMetrics(false);
 
   /**
-   * Alerts look at the one and not at the other. A client's deadline passes a little before that of
-   * its call here, and the client then cancels.
+   * Alerts count exceeded deadlines but not cancellations. A deadline expires slightly earlier on
+   * the client than on the server, and the client then cancels the call.
    */
   @ParameterizedTest
   @CsvSource({"0, Canceled", "900, Canceled", "995, DeadlineExceeded", "1000, DeadlineExceeded"})
@@ -78,7 +78,7 @@ final class CallMetricsTest {
         new GrpcConnection(channel, new MethodTable(List.of(service)), environment));
   }
 
-  /** The codes of the puts that have ended. */
+  /** Returns the status codes of the completed puts. */
   private List<String> codes() {
     List<String> codes = new ArrayList<>();
     metrics.collect(

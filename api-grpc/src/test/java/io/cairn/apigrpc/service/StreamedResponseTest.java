@@ -49,7 +49,7 @@ final class StreamedResponseTest {
   private static final int VALUE_BYTES = 100_000;
   private static final int PER_PART = 10;
 
-  /** Much less than a part. */
+  /** A flow-control window that is much smaller than one part of a response. */
   private static final int WINDOW_BYTES = 64 * 1024;
 
   private final ScriptedStore store = new ScriptedStore();
@@ -98,7 +98,7 @@ final class StreamedResponseTest {
         new KeyValue(Bytes.utf8("key" + i), 2, 2 + i, 1, Bytes.of(value), 0));
   }
 
-  /** A response in parts that fails, if requested, before the part with a given number. */
+  /** A multi-part response that can be set to fail before a given part. */
   private static final class Scripted implements LongRangeResult {
     private final List<Bytes> kvs = new ArrayList<>();
     private final int failingPart;
@@ -259,7 +259,8 @@ final class StreamedResponseTest {
     assertThat(answer.closed).succeedsWithin(10, TimeUnit.SECONDS);
   }
 
-  /** Clients that find a truncated message report that instead of the status behind it. */
+  /** A client that receives a truncated message reports the truncation instead of the status that
+   * follows. */
   @Test
   void messageIsWholeThoughAPartOfItFails() throws Exception {
     answerWith(new Scripted(5, 4));

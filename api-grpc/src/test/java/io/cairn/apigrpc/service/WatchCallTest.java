@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watch streams over sockets, of clients that read and of clients that do not. */
+/** Tests watch streams over sockets, with both reading and stalled clients. */
 final class WatchCallTest {
 
   private static final int WINDOW_BYTES = 64 * 1024;
@@ -47,7 +47,7 @@ final class WatchCallTest {
   private final TransportFixture fixture = new TransportFixture();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  /** Has memory for the events of one message. */
+  /** The transport has memory for the events of one message. */
   private final GrpcTransport transport =
       new GrpcTransport(fixture.log(), Optional.of(new GrpcSettings(1, 1 << 20, 1 << 20, 60_000)));
 
@@ -65,11 +65,11 @@ final class WatchCallTest {
     transport.stop();
   }
 
-  /** A client with a connection of its own, which reads when the test says so. */
+  /** A client with its own connection. It reads only when the test tells it to. */
   private final class Client extends ClientCall.Listener<WatchResponse> {
     private final ClientCall<WatchRequest, WatchResponse> call;
 
-    /** Responses, and the status at the end. */
+    /** The responses, followed by the final status. */
     private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
 
     private final ScriptedWatch watch;

@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * Generates messages field by field, with tags that mostly exist, in any order and number, then
- * damages some of them. So unions are set twice, fields have the wrong type, varints are too long,
- * and lengths are wrong.
+ * Generates messages field by field, then corrupts some of the messages. Most tags are valid, but
+ * their order and count are random. The output includes unions that are set twice, fields of the
+ * wrong type, overlong varints and wrong lengths.
  */
 final class RandomRequests {
 
@@ -21,7 +21,7 @@ final class RandomRequests {
     this.random = random;
   }
 
-  /** A message of the type or a similar one. */
+  /** Returns a message of the given type, or bytes that resemble such a message. */
   byte[] message(String type) {
     byte[] message = wellFormed(type);
     int kind = random.nextInt(10);
@@ -128,7 +128,7 @@ final class RandomRequests {
     }
   }
 
-  /** A field that no message has, of any wire type, groups included. */
+  /** Writes an unknown field of any wire type, including groups. */
   private void unknown(ByteArrayOutputStream out, int depth) {
     int number = 90 + random.nextInt(3);
     switch (random.nextInt(7)) {

@@ -204,7 +204,7 @@ final class RepliesTest {
     return Reply.of(all.toByteArray());
   }
 
-  /** The announced size and the bytes are correct. */
+  /** Asserts that the reply declares the correct size and writes the expected bytes. */
   private static void assertWrites(Reply reply, byte[] wanted) {
     assertThat(reply.size()).isEqualTo(wanted.length);
     assertThat(reply.toByteArray()).isEqualTo(wanted);
@@ -219,7 +219,7 @@ final class RepliesTest {
         .build();
   }
 
-  /** Key-values of sizes around the bound up to which slices are copied. */
+  /** Returns key-values whose sizes are near the threshold for copying slices. */
   private static List<KeyValue> kvs(int count) {
     List<KeyValue> kvs = new ArrayList<>();
     for (int i = 0; i < count; i++) {

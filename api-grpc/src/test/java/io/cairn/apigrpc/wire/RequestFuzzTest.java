@@ -24,12 +24,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** For any input, the hand-written and the generated parsers agree on the request, or refuse it. */
+/** For any input, the hand-written and the generated parsers either return the same request or both
+ * refuse the input. */
 final class RequestFuzzTest {
 
   private static final int MESSAGES_PER_SEED = 2_000;
 
-  /** A hand-written parser, and the expected result by the generated one. */
+  /** A hand-written parser, paired with the generated parser that supplies the expected result. */
   record Row(
       String message,
       Function<Bytes, Object> byHand,
@@ -103,7 +104,7 @@ final class RequestFuzzTest {
       }
     }
 
-    // Both kinds must be common, or the test proves little.
+    // Both accepted and refused messages must be common, or the test proves little.
     assertThat(accepted).isGreaterThan(MESSAGES_PER_SEED);
     assertThat(refused).isGreaterThan(MESSAGES_PER_SEED);
   }
@@ -122,7 +123,7 @@ final class RequestFuzzTest {
     }
   }
 
-  /** Nesting beyond the limit must be refused, not followed until the stack ends. */
+  /** Nesting beyond the limit must be refused before it overflows the stack. */
   @ParameterizedTest
   @FieldSource("DEPTHS")
   void nestingIsLimited(int depth) {
@@ -151,9 +152,9 @@ final class RequestFuzzTest {
     assertThat(agree(row, message)).isTrue();
   }
 
-  /** Whether both parsers accept; fails unless they agree. */
+  /** Asserts that both parsers agree, and returns whether they accept the message. */
   static boolean agree(Row row, byte[] message) {
-    // Off the start of its array, so that offsets are tested too.
+    // Place the message at a nonzero offset in its array, so that offsets are tested too.
     byte[] shifted = new byte[message.length + 3];
     System.arraycopy(message, 0, shifted, 2, message.length);
     Bytes slice = Bytes.of(shifted, 2, message.length);
@@ -178,10 +179,10 @@ final class RequestFuzzTest {
   }
 
   /**
-   * The content of a message. Generated Java classes decide whether it is valid. They do not decide
-   * its content, because they merge a member of a union with an earlier one even if another member
-   * came in between; protobuf's definition, and Go's classes, which etcd uses, do not. Dynamic
-   * messages follow the definition.
+   * Parses a message. The generated Java classes decide whether the message is valid, but a dynamic
+   * message supplies the content. The generated classes merge two occurrences of a union member
+   * even if another member came in between. That deviates from the protobuf specification, which
+   * dynamic messages and etcd's Go classes follow.
    */
   private static Message read(Message prototype, byte[] message) throws IOException {
     var _ = prototype.getParserForType().parseFrom(input(message));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client may send on one connection, whether or not it waits for responses. */
+/** Tests sequences of requests on one connection, with and without pipelining. */
 final class HttpConnectionHandlerTest {
   private static final String WEB_SOCKET =
       """
@@ -40,7 +40,7 @@ final class HttpConnectionHandlerTest {
   /** The paths of the requests that were begun. */
   private final List<String> begun = new ArrayList<>();
 
-  /** The responses to requests for {@code /later}, which the test sends. */
+  /** The responders of requests for {@code /later}. The test sends these responses itself. */
   private final List<HttpResponder> later = new ArrayList<>();
 
   private final EmbeddedConnection connection = new EmbeddedConnection(this::begin);
@@ -60,7 +60,7 @@ final class HttpConnectionHandlerTest {
         return new Exchange() {
           @Override
           public void body(ByteBuf part, boolean last) {
-            // It has none.
+            // The request has no body.
           }
 
           @Override
@@ -119,7 +119,7 @@ final class HttpConnectionHandlerTest {
     channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
   }
 
-  /** A single read of the socket may hold thousands of them. */
+  /** A single read of the socket may hold thousands of pipelined requests. */
   @Test
   void pipelinedRequestsAreChargedAndTakeNoStack() {
     connection.send(get("/later") + get("/").repeat(20_000));
@@ -142,7 +142,7 @@ final class HttpConnectionHandlerTest {
     assertThat(channel.isOpen()).isFalse();
   }
 
-  /** What follows it may be its body, which was written to look like a request. */
+  /** The bytes after a refused request may be its body, crafted to look like another request. */
   @Test
   void nothingIsServedAfterARefusedRequest() {
     connection.send(get("/later") + get("/first", "Expect: cake\r\n") + get("/second"));
@@ -213,7 +213,8 @@ final class HttpConnectionHandlerTest {
     assertThat(channel.isOpen()).isFalse();
   }
 
-  /** Nothing else shows that the client has gone while there is nothing to send. */
+  /** While the server has nothing to send, the end of input is the only sign that the client has
+   * gone. */
   @Test
   void requestThatAwaitsOthersEndsWithTheSendingSideOfItsClient() {
     connection.send(get("/watch"));

@@ -66,9 +66,9 @@ final class JsonFuzzTarget {
     return new Split(objects, false);
   }
 
-  /** Returns the objects that precede the first error or other kind of value. */
+  /** Returns the objects that precede the first error or non-object value. */
   private static List<JsonElement> leadingObjects(String body) {
-    // One character a read keeps Gson from consuming the start of the next object.
+    // Reading one character at a time keeps Gson from consuming the start of the next object.
     Reader characters =
         new FilterReader(new StringReader(body)) {
           @Override

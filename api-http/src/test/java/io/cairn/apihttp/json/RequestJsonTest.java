@@ -57,7 +57,8 @@ final class RequestJsonTest {
                 .build());
   }
 
-  /** What protobuf's library would accept, or refuse with the name of a Java class. */
+  /** The protobuf library would either accept these inputs or name a Java class in its error
+   * message. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

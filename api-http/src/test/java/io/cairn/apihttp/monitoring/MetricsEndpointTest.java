@@ -22,7 +22,7 @@ final class MetricsEndpointTest {
   private final MetricsEndpoint metrics =
       new MetricsEndpoint(registry, new HeldLane(), new RecordingLog());
 
-  /** Leaves its tasks to the test. */
+  /** A lane that queues its tasks until the test runs them. */
   private final class HeldLane implements Scheduler, Lane {
     @Override
     public Lane lane(String name) {

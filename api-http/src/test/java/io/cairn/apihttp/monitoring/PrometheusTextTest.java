@@ -51,7 +51,7 @@ final class PrometheusTextTest {
             """);
   }
 
-  /** As strconv.FormatFloat of Go with the format 'g' and the shortest precision. */
+  /** The output matches Go's strconv.FormatFloat with the format 'g' and the shortest precision. */
   @ParameterizedTest
   @CsvSource({
     "0, 0",

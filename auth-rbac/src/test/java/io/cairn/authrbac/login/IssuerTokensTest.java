@@ -439,7 +439,7 @@ final class IssuerTokensTest {
     assertThat(identify(pair, signed(second, claims())).user()).isEqualTo("oidc:ann");
   }
 
-  /** A change of valid claims, and what the log says about the token. */
+  /** A modification of valid claims, and the log message expected when the token is refused. */
   record Refusal(String logged, Consumer<JwtClaims> change) {}
 
   static final List<Refusal> REFUSALS =

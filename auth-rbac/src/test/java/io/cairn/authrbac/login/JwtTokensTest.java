@@ -66,7 +66,7 @@ final class JwtTokensTest {
       case "ES384" -> generator.initialize(new ECGenParameterSpec("secp384r1"));
       case "ES512" -> generator.initialize(new ECGenParameterSpec("secp521r1"));
       case "EdDSA" -> {
-        // It has one size.
+        // Ed25519 has a fixed key size.
       }
       default -> generator.initialize(2048);
     }
@@ -214,7 +214,7 @@ final class JwtTokensTest {
     }
   }
 
-  /** An exception on the lane of tokens would end the member. */
+  /** An exception on the token lane would terminate the member. */
   @Test
   void headersOfWrongTypesAreRefused() throws Exception {
     AccessFixture.Pair pair = open(key("RS256", true));

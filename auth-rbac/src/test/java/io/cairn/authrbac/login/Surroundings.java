@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A clock that a test sets, and lanes that do their work when it is put there, or later. */
+/** A clock that the test sets, and lanes that either run tasks immediately or hold them for later.
+ */
 public final class Surroundings implements Scheduler, TimeSource {
   final List<String> logged = new ArrayList<>();
   final EventLog log =
@@ -37,7 +38,7 @@ public final class Surroundings implements Scheduler, TimeSource {
   boolean holds;
   long nanos;
 
-  /** Access control in surroundings of its own, with cheap hashes. */
+  /** Creates access control with its own clock and lanes, and with cheap password hashes. */
   public static AccessFixture.Pair pair(LoginOptions.TokenKind tokens) {
     return new Surroundings().open(tokens);
   }
@@ -61,7 +62,7 @@ public final class Surroundings implements Scheduler, TimeSource {
     return new AccessFixture.Pair(new RbacAccess(authenticator), authenticator);
   }
 
-  /** A caller from {@code address}, whose call ends when {@code ended} says so. */
+  /** Returns a caller from {@code address}. Its call is over once {@code ended} returns true. */
   static Caller caller(String address, BooleanSupplier ended) {
     Caller.Call call =
         new Caller.Call() {

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** As much of a server as a load needs: counts revisions and remembers the last value only. */
+/** A minimal server for load tests. It counts revisions and stores only the last value. */
 final class FakeStore implements AutoCloseable {
   static final int VALUE_BYTES_MAX = 8 << 20;
 
@@ -78,7 +78,8 @@ final class FakeStore implements AutoCloseable {
     return lastValue;
   }
 
-  /** Returns when the port is closed: a connection might still be accepted before. */
+  /** Waits until the port is closed, so that no connection is accepted after this method returns.
+   */
   @Override
   public void close() {
     try {

@@ -12,7 +12,7 @@ import io.cairn.apiprotos.etcdserverpb.ResponseHeader;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Against protobuf's own encoding, and a server of grpc-java. */
+/** Tests against protobuf's own encoding and a grpc-java server. */
 final class FieldsTest {
   private static final double SECONDS_MAX = 30;
 

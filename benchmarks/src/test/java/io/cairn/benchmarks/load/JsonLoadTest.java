@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Against the HTTP server of the JDK in place of a gateway. */
+/** Uses the JDK's HTTP server in place of a gateway. */
 final class JsonLoadTest {
   private static final double SECONDS_MAX = 30;
 

@@ -24,10 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Against a server of grpc-java, whose HTTP/2 is not ours. */
+/** Tests against a grpc-java server, which has an independent HTTP/2 implementation. */
 @Tag("slow")
 final class LoadGeneratorTest {
-  /** Takes calls and does nothing with them. */
+  /** Accepts calls and never responds. */
   private static final ServerInterceptor SILENT =
       new ServerInterceptor() {
         @Override
@@ -61,7 +61,7 @@ final class LoadGeneratorTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 16_000, 16_384, 65_536, 1 << 20, 4 << 20})
   void valuesOfAnySizeArriveWhole(int valueBytes) throws IOException {
-    // Windows smaller than the values, so that they have to be sent in turns.
+    // The flow-control windows are smaller than the values, so each value is sent in several parts.
     try (FakeStore store = new FakeStore(builder -> builder.initialFlowControlWindow(70_000))) {
       Workload puts = new Workload(Operation.PUT, 2, 8, 0, 10, valueBytes, 1, false, 0, 0, false);
 
@@ -167,7 +167,7 @@ final class LoadGeneratorTest {
       LoadResult result = generator.runCount(500, SECONDS_MAX);
 
       assertThat(result.failed()).as(result.lastFailure()).isZero();
-      // The last ones may still be under way.
+      // The last events may still be in flight.
       assertThat(result.events()).isLessThanOrEqualTo(7 * 500);
     }
   }
@@ -221,8 +221,8 @@ final class LoadGeneratorTest {
 
   @Test
   void unreachableServerIsReported() throws IOException {
-    // Bound and not listening: no other process gets the port, and no connection waits in a
-    // backlog.
+    // The socket is bound but not listening. No other process can take the port, and no connection
+    // waits in a backlog.
     try (Socket deaf = new Socket()) {
       deaf.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       List<InetSocketAddress> endpoints = List.of((InetSocketAddress) deaf.getLocalSocketAddress());

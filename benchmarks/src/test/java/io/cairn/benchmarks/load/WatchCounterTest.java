@@ -42,7 +42,7 @@ final class WatchCounterTest {
       KeyValue.Builder record =
           KeyValue.newBuilder()
               .setKey(ByteString.copyFromUtf8("key"))
-              // Bytes that would be tags of events if they were not skipped.
+              // These bytes would be parsed as event tags if the value were not skipped.
               .setValue(
                   ByteString.copyFrom(new byte[valueBytes])
                       .concat(ByteString.copyFrom(new byte[] {0x5a, 0})));

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The kit passes a correct check, and fails each faulty one by the rule that it breaks. */
+/** The kit passes a correct login check, and reports the broken rule for each faulty check. */
 final class LoginKitTest {
   private static final String NAME = "ann";
   private static final String PASSWORD = "Secret";

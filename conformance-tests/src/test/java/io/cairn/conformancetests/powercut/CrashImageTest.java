@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The images of a hand-written record. {@code D} stands for the directory. */
+/** Tests the crash images of a hand-written recording. {@code D} stands for the directory. */
 final class CrashImageTest {
   private static final int DRAWS = 200;
 
@@ -95,7 +95,7 @@ final class CrashImageTest {
     assertThat(images(5)).containsExactlyInAnyOrder("", "a=", "a= b.tmp=", "a= b=", "b=");
   }
 
-  /** Another thread may get the number of a descriptor before the call that closed it has ended. */
+  /** Another thread may reuse a descriptor number before the close call has returned. */
   @Test
   void descriptorIsFreeWhenItsClosingHasBegun() throws IOException {
     record(
@@ -154,7 +154,7 @@ final class CrashImageTest {
     lines.addAll(List.of(calls));
   }
 
-  /** All images that are drawn at a moment, each as its names and contents. */
+  /** Returns the file names and contents of every crash image generated for {@code moment}. */
   private Set<String> images(long moment) throws IOException {
     Recording recording = recording();
     SplittableRandom random = new SplittableRandom(1);

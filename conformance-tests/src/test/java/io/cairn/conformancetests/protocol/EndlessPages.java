@@ -14,7 +14,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Keys that are never deleted, and ranges that always announce more. */
+/** A faulty service that never deletes keys, and whose range responses always report more keys. */
 final class EndlessPages extends KVGrpc.KVImplBase {
   private final NavigableMap<ByteString, ByteString> entries =
       new ConcurrentSkipListMap<>(ByteString.unsignedLexicographicalComparator());

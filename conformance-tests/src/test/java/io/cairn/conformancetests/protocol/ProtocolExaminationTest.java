@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The kit's behaviour without a server; with servers it is tested end to end. */
+/** Tests the kit without a server. The end-to-end tests run it against servers. */
 final class ProtocolExaminationTest {
   private static final PrintStream NOWHERE =
       new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program as users run it, in this process. */
+/** Runs the program as users do, but inside the test process. */
 @Tag("slow")
 final class RunnerTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

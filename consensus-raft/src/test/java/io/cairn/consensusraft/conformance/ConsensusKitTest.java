@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the kit detects a faulty engine, and reports the rule that it breaks. */
+/** Checks that the kit detects a faulty engine, and reports the broken rule. */
 final class ConsensusKitTest {
   @BeforeAll
   static void drawFewSeeds() {

@@ -5,10 +5,11 @@ import io.cairn.conformancetests.PlantedFlaws;
 import java.util.stream.Stream;
 
 /**
- * The faults of a {@link WrongConsensus}; the first word names the rule that each breaks.
+ * The faults of a {@link WrongConsensus}. Each name starts with the rule that the fault breaks.
  *
- * <p>A build tries some of them, drawn by {@code -Dcairn.run} or by chance; {@code
- * -Dcairn.flaws=all} tries every one, and {@code -Dcairn.flaws=C7_READS_WHAT_IT_HAS} that one.
+ * <p>A build tries some faults, chosen at random unless {@code -Dcairn.run} sets the seed. {@code
+ * -Dcairn.flaws=all} tries every one, and {@code -Dcairn.flaws=C7_READS_WHAT_IT_HAS} tries only the
+ * named fault.
  */
 enum Flaw {
   C1_REPLAYS_WHAT_IS_APPLIED,

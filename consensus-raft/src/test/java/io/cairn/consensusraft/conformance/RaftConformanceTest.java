@@ -8,7 +8,7 @@ import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import org.junit.jupiter.api.Test;
 
-/** Raft against the contract. Every rule must be tested, none skipped. */
+/** Tests Raft against the consensus contract. Every rule must be tested, none skipped. */
 final class RaftConformanceTest {
   @Test
   void raftKeepsEveryRule() {

@@ -13,7 +13,7 @@ import io.cairn.spi.consensus.ConsensusOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The kit on an engine that runs only as the first member. */
+/** Runs the kit on an engine that runs only as the first member. */
 final class SingleMemberKitTest {
   @Test
   void engineForOneMemberConformsWithoutReplication() {

@@ -27,7 +27,7 @@ final class WrongConsensus implements Consensus {
     this.right = right;
   }
 
-  /** A member with the flaw, in the component that the flaw concerns. */
+  /** Creates a member and injects the flaw into the relevant component. */
   static Consensus member(Flaw flaw, ConsensusOptions options, Surroundings surroundings) {
     Surroundings wrong =
         new Surroundings(
@@ -81,7 +81,7 @@ final class WrongConsensus implements Consensus {
     }
   }
 
-  /** The same command again, whose outcome is ignored. */
+  /** A duplicate proposal of a command. Its outcome is ignored. */
   private record Again(Bytes payload) implements Proposal {
     @Override
     public void dropped(DropReason reason) {

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A disk that ignores syncs. */
 record WrongDisk(Flaw flaw, Disk right) implements Disk {
-  /** Syncing its names does nothing, but fails when syncs fail. */
+  /** A dummy directory. Syncing it has no effect, but still fails when the disk's syncs fail. */
   private static final String NOWHERE = "nowhere";
 
   @Override

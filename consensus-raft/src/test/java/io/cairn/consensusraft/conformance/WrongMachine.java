@@ -13,7 +13,7 @@ import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
-/** Stands between a correct engine and its state machine, and has one fault. */
+/** Injects one fault between a correct engine and its state machine. */
 final class WrongMachine implements StateMachine {
   private static final int EVERY = 7;
 

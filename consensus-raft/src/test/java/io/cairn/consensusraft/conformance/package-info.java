@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Raft against the published contract of consensus, and the contract's kit against faulty engines.
+ * Tests Raft against the published consensus contract, and the conformance kit against faulty
+ * engines.
  *
- * <p>It must never know how Raft is built: members are created as distributions create them. Start
+ * <p>This package must not depend on Raft's internals: members are created as distributions create
+ * them. Start
  * reading at {@link io.cairn.consensusraft.conformance.RaftFixture}.
  */
 @NullMarked

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A single core, with inputs that no other core would send, or that scenarios reach too rarely. */
+/** Tests a single core with inputs that no other core would send, or that scenarios reach too
+ * rarely. */
 final class RaftCoreTest {
   private static final Configuration THREE = Configuration.ofVoters(1, 2, 3);
 
@@ -33,7 +34,7 @@ final class RaftCoreTest {
 
   @Test
   void followerCommitsOnlyEntriesVerifiedByLeader() {
-    // The leader may have another entry 3, because the notice confirms only entry 2.
+    // The leader may have a different entry 3, because the notice confirms only entry 2.
     RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1), entry(2, 1), entry(3, 1));
 
     Effects effects = core.step(List.of(from(2, 2, 2, 1, 4)));
@@ -92,7 +93,7 @@ final class RaftCoreTest {
 
   @Test
   void acknowledgementIsDroppedWhenTermEndsInSameStep() {
-    // The entries that it would acknowledge are replaced before they are persisted.
+    // The entries that the follower would acknowledge are replaced before they are persisted.
     RaftCore core = follower(new HardState(1, 0, 0), entry(1, 1));
     Message older =
         new Message.AppendRequest(
@@ -288,7 +289,8 @@ final class RaftCoreTest {
     assertThat(after.dropped()).isEmpty();
   }
 
-  /** A client that keeps asking a member without a leader must not fill its queue for ever. */
+  /** A client that keeps retrying must not permanently fill the read queue of a leaderless member.
+   */
   @Test
   void expiredReadsMakeRoomForLaterOnes() {
     RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A single core. Clusters of cores, in scenarios and at random, are tested in the module simulator.
+ * Tests of a single core. The simulator module has the scenario and randomized tests of whole
+ * clusters.
  */
 @NullMarked
 package io.cairn.consensusraft.core;

@@ -21,7 +21,7 @@ final class IncarnationGuardTest {
   private final Deque<Runnable> writes = new ArrayDeque<>();
   private long boot;
 
-  /** The lane of the records, whose tasks the test runs. */
+  /** The lane that writes the records. The test runs its tasks. */
   private final class Records implements Lane {
     @Override
     public String name() {

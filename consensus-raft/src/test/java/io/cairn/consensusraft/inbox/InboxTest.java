@@ -115,7 +115,6 @@ final class InboxTest {
     assertThat(taken).containsExactly(read);
   }
 
-  /** An item behind the last would never be answered. */
   @Test
   void busyClientLeavesAnEighthOfTheQueueToOthers() {
     record Write(Bytes payload, boolean isFromBusyClient) implements Proposal {
@@ -132,6 +131,7 @@ final class InboxTest {
     assertThat(admitted.applyAsLong(new Write(Bytes.EMPTY, false))).isEqualTo(12);
   }
 
+  /** An item queued after the final item would never get a response. */
   @Test
   void closedInboxRefusesItems() {
     List<Boolean> offered = new ArrayList<>();

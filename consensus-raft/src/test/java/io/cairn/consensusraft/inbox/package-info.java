@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The shell over a fake disk; the test controls lanes and time. */
+/** Tests of the inbox that feeds the core. */
 @NullMarked
 package io.cairn.consensusraft.inbox;
 

@@ -76,7 +76,8 @@ final class FetchLogTest {
   }
 
   /**
-   * The leader of term 3 may lack the snapshot's entries, so the member must no longer follow it.
+   * The leader of term 3 may lack the snapshot's entries, so the member must no longer follow that
+   * leader.
    */
   @Test
   void laterTermOfTheSenderIsAdopted() throws IOException {

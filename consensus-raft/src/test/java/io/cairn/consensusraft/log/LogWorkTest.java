@@ -28,7 +28,7 @@ final class LogWorkTest {
     return new Persist(token, new HardState(1, 1, 0), null, 0, List.of(entry));
   }
 
-  /** A leader waits for acknowledgements once it has sent so much ahead. */
+  /** A leader stops sending and waits once too much data is unacknowledged. */
   @Test
   void longQueueIsReportedAsDurableInParts() throws IOException {
     try (Wal wal =

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The shell over a fake disk; the test controls lanes and time. */
+/** Tests of the handling of proposals outside the core. */
 @NullMarked
 package io.cairn.consensusraft.proposals;
 

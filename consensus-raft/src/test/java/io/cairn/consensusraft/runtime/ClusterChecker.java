@@ -19,7 +19,7 @@ final class ClusterChecker {
   private final Set<String> acknowledged = new HashSet<>();
   private long acknowledgedIndex;
 
-  /** A member applies an entry. */
+  /** Records that a member has applied an entry. */
   void applied(long member, long index, long term, String text) {
     Applied known = history.putIfAbsent(index, new Applied(term, text));
     if (known != null && !known.equals(new Applied(term, text))) {
@@ -37,13 +37,13 @@ final class ClusterChecker {
     }
   }
 
-  /** A client proposes a command. */
+  /** Records that a client has proposed a command. */
   Command proposed(Command command) {
     commands.add(command);
     return command;
   }
 
-  /** A proposal was applied and acknowledged. */
+  /** Records that a proposal was applied and acknowledged. */
   void acknowledged(Command command) {
     Applied entry = history.get(command.appliedAt);
     if (entry == null || !entry.text.endsWith(command.text)) {
@@ -56,7 +56,7 @@ final class ClusterChecker {
     acknowledgedIndex = Math.max(acknowledgedIndex, command.appliedAt);
   }
 
-  /** The index that a read that begins now has to reach at least (C7). */
+  /** The minimum index that a read starting now must observe (C7). */
   long acknowledgedIndex() {
     return acknowledgedIndex;
   }
@@ -71,7 +71,7 @@ final class ClusterChecker {
     return commands.stream().filter(command -> command.dropped == reason).count();
   }
 
-  /** A member has received a snapshot (C14). */
+  /** Checks a snapshot that a member has received (C14). */
   void received(AppliedPoint point, List<String> texts) {
     List<String> expected =
         history.headMap(point.index(), true).values().stream()

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine whose state is the list of everything it has applied. {@link Storage} keeps the
- * part that survives a crash, which is never ahead of the entries handed out.
+ * part that survives a crash. That part is never ahead of the entries delivered to the machine.
  */
 final class ClusterMachine implements StateMachine {
-  /** Begins the last part, which names the state's position. */
+  /** The prefix of a snapshot's last part, which holds the log position of the snapshot. */
   private static final String END = "end ";
 
   /** A snapshot. */
@@ -34,7 +34,7 @@ final class ClusterMachine implements StateMachine {
   static final class Storage {
     State durable = State.EMPTY;
 
-    /** A state that has arrived and was checked, but is not the present one yet. */
+    /** A snapshot that has been received and verified, but not yet installed. */
     @Nullable State arrived;
 
     /** Parts of an incomplete snapshot. */
@@ -57,7 +57,7 @@ final class ClusterMachine implements StateMachine {
   /**
    * Opens the machine at the state of the storage.
    *
-   * @param logBegin the index behind which the log begins
+   * @param logBegin the index after which the log begins
    */
   ClusterMachine(long member, Storage storage, ClusterChecker checker, long logBegin) {
     this.member = member;
@@ -65,7 +65,7 @@ final class ClusterMachine implements StateMachine {
     this.checker = checker;
     State arrived = storage.arrived;
     if (arrived != null && arrived.point.index() == logBegin) {
-      // The log has recorded the snapshot, so it is the state (C15).
+      // The log has recorded the snapshot, so the snapshot becomes the current state (C15).
       storage.durable = arrived;
     }
     storage.arrived = null;

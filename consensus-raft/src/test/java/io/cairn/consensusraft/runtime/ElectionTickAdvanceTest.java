@@ -68,7 +68,7 @@ final class ElectionTickAdvanceTest {
     cluster.member(2).start();
     cluster.leader();
 
-    // The random part of the timeout and the two remaining ticks.
+    // The limit allows for the random part of the timeout plus the two remaining ticks.
     assertThat(cluster.world.nanos() - begun)
         .isLessThan((RaftCluster.ELECTION_MILLIS + 300) * 1_000_000L);
   }

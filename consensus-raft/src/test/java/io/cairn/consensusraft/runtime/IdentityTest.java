@@ -197,14 +197,15 @@ final class IdentityTest {
     cluster.world.passMillis(3000);
     assertThat(rolledBack.isRunning()).isFalse();
 
-    // After five starts its restart count is ahead of the one that the others have seen.
+    // After five starts the member's boot count exceeds the count that its peers have seen.
     for (int i = 0; i < 5; i++) {
       assertThatThrownBy(rolledBack::start).isInstanceOf(VirtualTime.MemberEnded.class);
       assertThat(rolledBack.lastWords).contains("later state of this one");
     }
   }
 
-  /** A copy of a running member, which was never started again: only its log is shorter. */
+  /** The copy was taken from a running member that has not restarted since. Only the shorter log
+   * reveals the copy. */
   @Test
   void copyOfARunningMemberIsRefusedForItsShorterLog() {
     settle();
@@ -257,7 +258,8 @@ final class IdentityTest {
     startRefused(rolledBack);
   }
 
-  /** Entries that only the witness has must not be outvoted before the witness is connected. */
+  /** The copy must wait until the witness is connected. Otherwise an election could discard entries
+   * that only the witness has. */
   @Test
   void copyNeitherVotesNorAcknowledgesBeforeTheWitnessIsReached() {
     settle();

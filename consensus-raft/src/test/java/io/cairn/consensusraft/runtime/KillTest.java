@@ -93,7 +93,7 @@ final class KillTest {
   }
 
   /**
-   * The commands of {@code all} that were acknowledged, in the order in which the state has them.
+   * Returns the acknowledged commands of {@code all}, in the order of the state.
    */
   private static List<String> retained(List<String> all, List<String> answered) {
     return all.stream().filter(answered::contains).toList();

@@ -30,9 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The log of a leader, of which member 2 lacks what has been compacted; member 3 keeps up. */
+/** Tests log compaction on a leader. Member 2 lacks the compacted entries, and member 3 keeps up.
+ */
 final class LogCompactorTest {
-  /** Sixteen entries of a kibibyte, and many more for a member that receives a snapshot. */
+  /** Retains sixteen 1 KiB entries, and many more while a member receives a snapshot. */
   private static final LogCompactor.Kept KEPT =
       new LogCompactor.Kept(10, 16 << 10, 512 << 10, 1 << 10);
 
@@ -108,7 +109,7 @@ final class LogCompactorTest {
     return new Message.Header(member, 1, 1, 0);
   }
 
-  /** Commits so many entries of a kibibyte with the help of member 3. */
+  /** Commits {@code count} entries of 1 KiB, which member 3 acknowledges. */
   private void write(int count) {
     for (int i = 0; i < count; i++) {
       step(new Input.Propose(0, List.of(Bytes.of(new byte[1024])), List.of("put")));

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MembershipTest {
   private static final long SEED = 5;
 
-  /** A few messages take less, a tick takes more. */
+  /** Long enough to exchange a few messages, but shorter than a tick. */
   private static final long ACKNOWLEDGED_MILLIS = 30;
 
   private static void applied(RaftCluster cluster, Command command) {
@@ -54,7 +54,7 @@ final class MembershipTest {
     cluster.checker.checkEnd();
   }
 
-  /** The restarted member would need the vote of the removed one. */
+  /** Otherwise the restarted member would need the vote of the removed one. */
   @Test
   void lastMemberKnowsAfterPowerFailureThatTheOtherHasLeft() {
     RaftCluster cluster = new RaftCluster(SEED, 2);
@@ -111,7 +111,8 @@ final class MembershipTest {
     assertThat(follower.consensus().status().configuration().learners()).containsExactly(8L);
   }
 
-  /** A learner is promoted if it has most of the log, which may have grown a moment ago. */
+  /** A learner can be promoted once it has most of the log. The log may have grown just before that
+   * check. */
   @Test
   void newestEntriesThatLearnerHoldsAreKnownWithinMilliseconds() {
     RaftCluster cluster = new RaftCluster(SEED, 3);

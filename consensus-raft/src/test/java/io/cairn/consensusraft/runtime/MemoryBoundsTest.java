@@ -27,7 +27,8 @@ final class MemoryBoundsTest {
     assertThat(bounds.pendingBytes() + 2L * bounds.inflightBytes()).isLessThan(heap / 3);
   }
 
-  /** A larger array takes a region of its own in a small heap, which has regions of 2 MiB. */
+  /** A small heap has 2 MiB regions, and an array larger than half a region occupies a whole
+   * region. */
   @Test
   void framesAreSmallerThanHalfARegion() {
     HandPlayedNetwork network = new HandPlayedNetwork(1);

@@ -165,7 +165,8 @@ final class ProposalTrackerTest {
     assertThat(own.originOf(entry(4, 3, new Forwarded(1, BOOT, 3)))).isSameAs(early);
   }
 
-  /** Their payloads would take memory until this member leads again while others wait. */
+  /** Otherwise their payloads would stay in memory until this member next leads while other
+   * proposals are waiting. */
   @Test
   void proposalsThatTheLeaderHasAppendedAreForgotten() {
     Command command = taken("a");

@@ -53,7 +53,7 @@ final class RaftCluster {
     this(seed, size, 16384, LogCompactor.Kept.STANDARD);
   }
 
-  /** As above with short logs, so that snapshots are needed often. */
+  /** Starts a new cluster with short logs, so that snapshots are needed often. */
   static RaftCluster withShortLogs(long seed, int size) {
     return new RaftCluster(
         seed, size, 8192, new LogCompactor.Kept(10, 64 << 10, 64 << 10, 1 << 10));
@@ -91,7 +91,7 @@ final class RaftCluster {
     return member;
   }
 
-  /** Waits for a member that leads and that most others follow. */
+  /** Waits for a leader that most other members follow. */
   Member leader() {
     if (!world.runUntil(() -> findLeader() != null, 20L * ELECTION_MILLIS)) {
       throw new AssertionError("no leader");
@@ -131,7 +131,7 @@ final class RaftCluster {
         .orElseThrow();
   }
 
-  /** Has the leader commit so many proposals and compact its log behind them. */
+  /** Makes the leader commit {@code count} proposals and then compact its log. */
   void writeAndForget(int count) {
     for (int done = 0; done < count; done += 100) {
       Member leader = leader();
@@ -150,7 +150,7 @@ final class RaftCluster {
     return running.stream().map(member -> member.machine().point()).distinct().count() == 1;
   }
 
-  /** A member through all its restarts. */
+  /** A member. This object persists across the member's restarts. */
   final class Member {
     long logDelayMillis;
     final long id;
@@ -161,7 +161,7 @@ final class RaftCluster {
     long incarnation;
     long boot;
 
-    /** Whether the process may end itself, and its message when it did. */
+    /** Whether the process is allowed to exit by itself, and the message with which it exited. */
     boolean mayEnd;
 
     @Nullable String lastWords;
@@ -178,7 +178,7 @@ final class RaftCluster {
     private @Nullable ClusterMachine machine;
     private final List<Command> open = new ArrayList<>();
 
-    /** The core of this run, or of the last one, since its first step. */
+    /** The core of the current or most recent run. It is set at the core's first step. */
     private @Nullable RaftCore core;
 
     private Member(long id, List<ConfigurationChange> founders) {
@@ -288,7 +288,7 @@ final class RaftCluster {
       return running;
     }
 
-    /** The incarnation to which this member binds another, or 0. */
+    /** Returns the incarnation to which this member has bound {@code member}, or 0. */
     long bound(long member) {
       Configuration.Member known = Objects.requireNonNull(core).configuration().find(member);
       return known == null ? 0 : known.incarnation();
@@ -326,7 +326,7 @@ final class RaftCluster {
           });
     }
 
-    /** A read that is answered at once, or fails. */
+    /** Returns a read index without waiting, or {@code NO_INDEX} if none is available. */
     long tryRead() {
       long index = consensus().tryReadIndex();
       if (index != Consensus.NO_INDEX && index < checker.acknowledgedIndex()) {
@@ -348,12 +348,12 @@ final class RaftCluster {
       disk.powerCut(world.random());
     }
 
-    /** Stops the member in order. */
+    /** Stops the member gracefully. */
     CompletableFuture<Void> stop() {
       return consensus().beginStop();
     }
 
-    /** Empties the directory; the next start is another incarnation. */
+    /** Empties the data directory, so that the member next starts as a new incarnation. */
     void wipe() {
       disk = new VirtualDisk();
       storage = new ClusterMachine.Storage();
@@ -361,7 +361,7 @@ final class RaftCluster {
       boot = 0;
     }
 
-    /** Copies the directory; running the result restores it. */
+    /** Copies the data directory and returns an action that restores the copy. */
     Runnable backup() {
       VirtualDisk diskThen = disk.copy();
       ClusterMachine.State stateThen = storage.durable;

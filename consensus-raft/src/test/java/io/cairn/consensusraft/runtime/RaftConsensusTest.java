@@ -126,7 +126,7 @@ final class RaftConsensusTest {
     assertThat(machine.point().term()).isEqualTo(3);
   }
 
-  /** As after restoring a state from a backup. */
+  /** This case occurs after a restore from a backup. */
   @Test
   void logCreatedForRestoredStateContinuesBehindIt() {
     AppliedPoint point = new AppliedPoint(4, 1, new Configuration(List.of(1L), List.of()));
@@ -158,7 +158,7 @@ final class RaftConsensusTest {
         .hasMessage("a log already exists");
   }
 
-  /** After a crash under load there may be more than the heap holds. */
+  /** After a crash under load, the entries to replay may not fit in the heap. */
   @Test
   void moreEntriesThanStayInMemoryAreReplayedInOrder() {
     consensus.start(machine);

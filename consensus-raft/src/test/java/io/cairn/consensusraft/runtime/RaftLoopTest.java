@@ -23,7 +23,7 @@ final class RaftLoopTest {
   private static final int ELECTION_MILLIS = 1000;
   private static final long TERM = 2;
 
-  /** The last of the entries that found the cluster, one for each member. */
+  /** The index of the last bootstrap entry. There is one such entry for each founder. */
   private static final long FOUNDED = 3;
 
   private final VirtualDisk disk = new VirtualDisk();

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whole members under crashes, power failures, partitions and lost messages, with the rules C1 to
- * C15 checked all the time.
+ * Tests whole members under crashes, power failures, partitions and message loss. The rules C1 to
+ * C15 are checked continuously.
  */
 final class RandomRaftClusterTest {
   private static final int STEPS = 250;

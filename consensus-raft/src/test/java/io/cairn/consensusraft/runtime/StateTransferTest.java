@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Members that lag too far behind for the log (C13 to C15). */
+/** Tests snapshots for members that lag too far to catch up from the log (C13 to C15). */
 final class StateTransferTest {
   private static final long SEED = 7;
 
@@ -71,7 +71,8 @@ final class StateTransferTest {
         .containsEntry("etcd_network_snapshot_receive_failures" + from, 0.0);
   }
 
-  /** By name and labels; of a histogram, the number of its values. */
+  /** Returns the metrics, keyed by name and labels. The value of a histogram is its sample count.
+   */
   private static Map<String, Double> metricsOf(Member member) {
     Map<String, Double> values = new TreeMap<>();
     member
@@ -138,7 +139,8 @@ final class StateTransferTest {
     assertThat(catchesUp(lagging)).isTrue();
   }
 
-  /** Otherwise its pauses would make up for the other transfer as well. */
+  /** Otherwise the bytes of the unthrottled transfer would lengthen the pauses of the throttled
+   * transfer. */
   @Test
   void throttledTransferDoesNotPauseForUnthrottledOne() {
     RaftCluster five = RaftCluster.withShortLogs(SEED, 5);
@@ -162,8 +164,8 @@ final class StateTransferTest {
   }
 
   /**
-   * Otherwise it would accept a later incarnation of that member's directory, which has lost
-   * everything.
+   * Otherwise the receiver would accept the new member even after that member's data directory was
+   * wiped.
    */
   @Test
   void snapshotCarriesBindingsMadeDuringTransfer() {
@@ -213,7 +215,8 @@ final class StateTransferTest {
     assertThat(votes).isTrue();
   }
 
-  /** Whenever the power fails, the member opens at the old point or, once recorded, the new one. */
+  /** After a power failure at any step, the member recovers its old state, or the snapshot if the
+   * log has recorded it. */
   @Test
   void crashBetweenArrivalAndInstallLosesNothing() {
     Member lagging = lagging();

@@ -16,7 +16,7 @@ import io.cairn.virtualtime.VirtualTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which state a member may read without asking others. */
+/** Tests which state a member may read without contacting its peers. */
 final class StatusPublisherTest {
   private static final Configuration ONE = Configuration.ofVoters(1);
 
@@ -60,7 +60,8 @@ final class StatusPublisherTest {
     lead();
     step(new Input.ProposeChange(0, Bytes.utf8("remove 2"), "change", false));
     step(new Input.Propose(0, List.of(Bytes.utf8("put")), List.of("put")));
-    // Member 2 may learn of both, apply the put and answer its client before it stops.
+    // Member 2 may learn that both entries are committed, apply the put and respond to its client
+    // before it stops.
     receive(new Message.AppendAccepted(fromTwo(), 3));
     assertThat(status.readable()).isEqualTo(Consensus.NO_INDEX);
 

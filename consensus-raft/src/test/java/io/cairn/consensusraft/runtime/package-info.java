@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The shell over a fake disk; the test controls lanes and time. */
+/** Tests of the runtime around the core. The disk is fake, and the tests control lanes and time. */
 @NullMarked
 package io.cairn.consensusraft.runtime;
 

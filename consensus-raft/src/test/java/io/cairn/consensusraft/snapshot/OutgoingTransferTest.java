@@ -24,7 +24,7 @@ final class OutgoingTransferTest {
     assertThat(partsUntilFull(128 << 10)).isEqualTo(SnapshotSender.UNACKNOWLEDGED_MAX);
   }
 
-  /** Sixteen of them would take a large part of the heap, and overflow the network's queue. */
+  /** Sixteen such parts would take much of the heap, and overflow the network's queue. */
   @Test
   void partsWithLargeValuesAreBoundedByBytes() {
     int atOnce = partsUntilFull(5 << 20);

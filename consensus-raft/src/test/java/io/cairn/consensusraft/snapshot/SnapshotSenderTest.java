@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A sender whose receiver, member 2, is connected and answers nothing. */
+/** Tests a sender whose receiver, member 2, is connected but never responds. */
 final class SnapshotSenderTest {
   private static final long TRANSFER = 5;
 
@@ -96,7 +96,7 @@ final class SnapshotSenderTest {
     }
   }
 
-  /** A state of some parts, which is only sent. */
+  /** A stub state machine that can only send a snapshot of a few parts. */
   private static final class State implements StateMachine, SnapshotSource {
     private int partsLeft;
     private boolean isClosed;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The rate of outgoing snapshots. */
+/** Tests the rate limit for outgoing snapshots. */
 final class TransferThrottleTest {
   private static final long MILLI = 1_000_000;
 

@@ -18,8 +18,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Applies random operations to a log, and knows the content to expect afterwards: at least that of
- * the last completed sync, and nothing that was never appended.
+ * Applies random operations to a log and tracks the expected content. The log must contain
+ * everything up to the last completed sync, and only data that was appended.
  */
 final class LogScript {
   static final WalIdentity IDENTITY = new WalIdentity(1, 2, 3);
@@ -69,7 +69,7 @@ final class LogScript {
 
   private final TreeMap<Integer, InFlight> inFlight = new TreeMap<>();
 
-  /** The states that a crash may leave: that of the last sync, and those appended since. */
+  /** The states that a crash may leave: the state at the last sync and every later state. */
   final List<Model> possible = new ArrayList<>();
 
   /** The entries that a persist has declared to be committed. */
@@ -119,7 +119,8 @@ final class LogScript {
     possible.clear();
     Model next = state.copy();
     HardState kept = found.hardState;
-    // The committed entries may be lost although a batch before them has their commit index.
+    // A crash may lose committed entries even though an earlier, surviving batch holds their commit
+    // index.
     next.hardState = new HardState(kept.term(), kept.vote(), Math.min(kept.commit(), next.last()));
     possible.add(next);
   }
@@ -132,7 +133,8 @@ final class LogScript {
         throw new AssertionError("entry " + entry + " passes for committed in " + describe(found));
       }
     }
-    // Others may have committed what this log has lost; here it may be written again.
+    // Other members may have committed the entries that this log has lost. This test allows those
+    // indexes to be written again.
     committed.tailMap(commit, false).clear();
   }
 
@@ -219,8 +221,8 @@ final class LogScript {
   }
 
   /**
-   * Installs a snapshot of a later leader, which may end before this log does; the entries behind
-   * it are void.
+   * Installs a snapshot from a later leader. The snapshot may end before this log does, in which
+   * case the entries after the snapshot are discarded.
    */
   private void installSnapshot() throws IOException {
     Model before = latest();
@@ -235,8 +237,8 @@ final class LogScript {
   }
 
   private void append(Persist persist) throws IOException {
-    // A persist may be several batches, and a crash may come between them: the state comes first,
-    // then a snapshot, then every prefix of the entries is possible.
+    // A persist may span several batches, and a crash may occur between them. The hard state is
+    // written first, then the snapshot, then the entries. Any prefix may survive.
     Model model = latest().copy();
     model.append(new Persist(0, persist.hardState(), null, 0, List.of()));
     possible.add(model);
@@ -261,7 +263,7 @@ final class LogScript {
     possible.add(durable);
   }
 
-  /** Begins a sync in a slot, or completes the one that is in flight there. */
+  /** Starts a sync in {@code slot}, or completes the sync that is in flight in that slot. */
   private void overlap(int slot) throws IOException {
     InFlight running = inFlight.remove(slot);
     if (running == null) {

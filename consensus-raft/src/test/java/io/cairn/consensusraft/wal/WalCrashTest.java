@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * After the process or the machine crashes at any disk operation, all synced entries are found
- * again, and others are lost from the end only.
+ * Crashes the process or the machine at any disk operation. All synced entries must be recovered,
+ * and unsynced entries may be lost only from the tail.
  */
 final class WalCrashTest {
   static Stream<Long> seeds() {

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Changes files of a log. Opening it either refuses, or finds the content up to some batch, and at
- * least up to the position that an intact record declares durable.
+ * Corrupts the files of a log. Recovery must either refuse the log or return a prefix of its
+ * batches. That prefix must reach every position that an intact record declares durable.
  */
 final class WalFuzzTest {
   private static final int MUTATIONS = 60;
@@ -33,7 +33,8 @@ final class WalFuzzTest {
     return RunSeeds.with(60);
   }
 
-  /** A batch as written: its place, the position that it declares durable, and the log up to it. */
+  /** A batch as written: its location, the position that it declares durable, and the log content
+   * up to this batch. */
   private record Batch(
       String path, Position begin, Position end, Position durable, List<Entry> log, long term) {}
 
@@ -67,7 +68,8 @@ final class WalFuzzTest {
   /** A changed part of a file. */
   private record Mutation(String path, long from, long to) {
     boolean touches(Batch batch) {
-      // The header alone declares the durable position; a frame may be lost without it.
+      // Only the header declares the durable position, and the header may survive the loss of a
+      // frame.
       return batch.path.equals(path)
           && from < batch.begin.offset() + WalFormat.BATCH_HEADER_BYTES
           && to > batch.begin.offset();
@@ -140,7 +142,7 @@ final class WalFuzzTest {
         mutation + " made " + found.size() + " entries out of one of " + possible);
   }
 
-  /** Reads the original log by its format alone, without recovery. */
+  /** Parses the original log directly, without running recovery. */
   private static List<Batch> batches(VirtualDisk disk) {
     List<Batch> batches = new ArrayList<>();
     TreeMap<Long, Entry> log = new TreeMap<>();

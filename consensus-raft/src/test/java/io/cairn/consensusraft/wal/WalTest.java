@@ -67,7 +67,7 @@ final class WalTest {
     assertThat(found.lastIndex()).isEqualTo(3);
   }
 
-  /** After a crash under load they could fill a small heap. */
+  /** After a crash under load the commands could fill a small heap. */
   @Test
   void contentOfCommandsBeyondBoundIsLeftOnDisk() throws IOException {
     long two = 2L * entry(1, 1).weight();
@@ -97,7 +97,7 @@ final class WalTest {
     assertThat(open(0).recovered().entries()).containsExactly(entry(1, 1), entry(2, 2));
   }
 
-  /** As on a slow disk, where persists queue up and share one sync. */
+  /** This case occurs on a slow disk, where persists queue up and share one sync. */
   @Test
   void entriesBehindSnapshotReplaceEarlierOnes() throws IOException {
     try (Wal wal = open(0)) {
@@ -115,8 +115,8 @@ final class WalTest {
   }
 
   /**
-   * The commit index of a persist covers its own entries. A crash may leave the ones that they
-   * replace, which must not be applied.
+   * The commit index of a persist covers the entries of that persist. A crash may leave the
+   * replaced entries instead, and those must not be applied.
    */
   @Test
   void replacedEntriesThatCrashRestoresAreNotCommitted() throws IOException {
@@ -157,7 +157,7 @@ final class WalTest {
     disk.restart();
   }
 
-  /** A binding of a deposed leader, which was never committed, must not count after a restart. */
+  /** An uncommitted binding from a deposed leader must be ignored after a restart. */
   @Test
   void bindingsBeforeSnapshotAreVoid() throws IOException {
     try (Wal wal = open(0)) {
@@ -194,7 +194,7 @@ final class WalTest {
     wal.append(new Persist(++token, new HardState(term, 7, 0), snapshot, 0, List.of(entry)));
   }
 
-  /** As when the process has no file descriptor left for a moment. */
+  /** This case occurs when the process briefly runs out of file descriptors. */
   @Test
   void segmentThatCouldNotBeOpenedLeavesNoGap() throws IOException {
     long last;
@@ -260,8 +260,8 @@ final class WalTest {
       cut = wal.cutIndex();
     }
 
-    // The directory was not synced, or its sync failed: one old name is restored, the one behind it
-    // is not.
+    // Simulate a missing or failed directory sync: one deleted segment reappears, but its successor
+    // does not.
     disk.replace("wal/0000000000000001.wal", first);
 
     try (Wal wal = open(0)) {
@@ -283,7 +283,8 @@ final class WalTest {
   }
 
   /**
-   * The segments behind the newest one are prepared and empty: only they show that one is missing.
+   * Empty, preallocated segments follow the newest segment. They are the only evidence that it is
+   * missing.
    */
   @Test
   void missingNewestSegmentIsNamed() throws IOException {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The log against disks that lose, tear and change writes. */
+/** Tests of the log on disks that lose, tear and corrupt writes. */
 @NullMarked
 package io.cairn.consensusraft.wal;
 

@@ -99,7 +99,7 @@ final class FrameCodecTest {
     return Bytes.of(bytes);
   }
 
-  /** Not negative, of any length. */
+  /** Returns a non-negative number of random length. */
   private static long number(Random dice) {
     return dice.nextLong() >>> (1 + dice.nextInt(63));
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class AuditLogTest {
   private static final int QUEUE_BYTES = 1 << 20;
 
-  /** Holds what it is given until the test runs it. */
+  /** Queues tasks until the test runs them. */
   private static final class HeldLane implements Lane {
     private final List<Runnable> tasks = new ArrayList<>();
 
@@ -41,7 +41,7 @@ final class AuditLogTest {
     }
   }
 
-  /** Takes {@code room} bytes, as a disk that gets full. */
+  /** Accepts {@code room} bytes, then behaves like a full disk. */
   private static final class SmallDisk extends OutputStream {
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
     private int room = Integer.MAX_VALUE;

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Which calls are recorded where only reads of some keys are. */
+/** Tests which calls are recorded when auditing is limited to reads of certain keys. */
 final class AuditedKeysTest {
   private static final Caller CALLER = new Caller(null, null, false, false, Caller.Call.ENDLESS);
 
@@ -79,7 +79,8 @@ final class AuditedKeysTest {
     return new PutRequest(Bytes.utf8(key), Bytes.EMPTY, 0, previous, previous, false);
   }
 
-  /** Such a put may keep the value, and then does nothing but read it. */
+  /** A put that returns the previous value may also leave the value unchanged, which makes it a
+   * read in effect. */
   @Test
   void writesThatReturnFormerValuesAreReads() {
     KvService kv = audited();

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** What operators read about options is what the table of options says. */
+/** Checks that the documentation of the options matches the option table. */
 final class ConfigurationDocumentTest {
   private static final Path DOCUMENT = Path.of("..", "docs", "configuration.md");
   private static final String WORKS = "## Options that work";

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Each mistake of an operator ends the start with one clear message and its exit code. */
+/** Each configuration error aborts startup with one clear message and the matching exit code. */
 final class ConfigurationMistakesTest {
   record Mistake(String arguments, int exitCode, String message) {}
 

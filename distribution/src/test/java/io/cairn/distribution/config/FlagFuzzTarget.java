@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The input is a command line with one argument a line. It must resolve or be refused with {@link
+ * The input is a command line with one argument per line. It must resolve or be refused with {@link
  * ConfigException}, and the parser must accept its own canonical values unchanged.
  */
 final class FlagFuzzTarget {
@@ -50,7 +50,7 @@ final class FlagFuzzTarget {
     }
   }
 
-  /** Fails on any exception that would end the server with a stack trace. */
+  /** Fails on any exception that would terminate the server with a stack trace. */
   static void resolve(List<String> arguments) {
     try {
       Configuration configuration = Configuration.read(arguments, Map.of());

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Valid YAML that must be refused with a message, and not with a stack trace or all of the heap.
+ * Tests valid YAML that must be refused with a message. It must not cause a stack trace or exhaust
+ * the heap.
  */
 final class OddFilesTest {
   @TempDir Path directory;

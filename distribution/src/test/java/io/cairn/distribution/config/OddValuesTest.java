@@ -15,14 +15,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Unusual forms of values that etcd takes, and what becomes of values out of range. */
+/** Tests unusual value formats that etcd accepts, and out-of-range values. */
 @Tag("slow")
 final class OddValuesTest {
   private static ServerConfig resolve(String... arguments) {
     return Configuration.read(List.of(arguments), Map.of()).resolve();
   }
 
-  /** Any other exception would end the server with a stack trace. */
+  /** Any other exception would terminate the server with a stack trace. */
   @Test
   void everyValueIsTakenOrRefusedInWords() {
     for (Option option : Standard.TABLE.all()) {

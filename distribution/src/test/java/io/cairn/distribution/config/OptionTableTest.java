@@ -35,7 +35,7 @@ final class OptionTableTest {
     assertThat(known).containsAllEntriesOf(defaultsAsWritten(defaults, known));
   }
 
-  /** A duration of nothing is written in two ways. */
+  /** Normalizes zero durations, which can be written as "0" or "0s". */
   private static Map<String, String> defaultsAsWritten(
       Map<String, String> defaults, Map<String, String> known) {
     Map<String, String> written = new LinkedHashMap<>(defaults);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Combinations that look wrong, and with which etcd 3.7.1 starts. */
+/** Tests option combinations that look wrong but that etcd 3.7.1 accepts. */
 final class ToleratedOptionsTest {
   @TempDir Path directory;
 

@@ -23,7 +23,7 @@ final class PeerUrlMatchTest {
     assertThat(match.names(List.of("http://down:2380"), "http://m1:2380")).isFalse();
   }
 
-  /** As containers have them. */
+  /** The host names of containers can contain underscores. */
   @Test
   void namesMayHaveUnderscores() throws UnknownHostException {
     assertThat(match.isSame(List.of("http://etcd_1:2380"), List.of("http://10.0.0.1:2380")))
@@ -33,7 +33,7 @@ final class PeerUrlMatchTest {
   }
 
   /**
-   * Another member of the cluster may have such a URL, which must not keep this one from starting.
+   * A peer may have such a URL. This member must still start.
    */
   @Test
   void urlsThatCannotBeParsedAreComparedAsTexts() throws UnknownHostException {

@@ -39,7 +39,7 @@ final class MemoryPlanTest {
     assertThat(MemoryPlan.isHeapSmallFor(192 * MIB, 0)).isFalse();
   }
 
-  /** Otherwise a burst of puts could fill the heap, and end the process. */
+  /** Otherwise a burst of puts could fill the heap and terminate the process. */
   @Test
   void waitingPutsTakeLessThanAQuarterOfTheHeap() {
     for (long heap : new long[] {128 * MIB, 192 * MIB, 8192 * MIB}) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the kernel does to keep users and roles within their memory. */
+/** Tests how the kernel enforces the memory limit for users and roles. */
 final class AuthGrowthTest {
   private final KernelWorld world =
       new KernelWorld(
@@ -113,7 +113,7 @@ final class AuthGrowthTest {
 
   @Test
   void copiesOfALargeRoleAreChargedWhileTheyWaitForTheEngine() {
-    // No lane runs, so commits must come from applying.
+    // No lane runs, so any commit must be made while entries are applied.
     for (int i = 0; i < 20; i++) {
       assertThat(execute("", grant("k".repeat(1000) + i))).isCompleted();
     }

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Callers whose credentials grant roles; tokens are lists of these, or the name of a user. */
+/** Tests callers whose credentials grant roles. A token is either a list of roles or a user name.
+ */
 final class CredentialRolesTest {
   private final KernelWorld world =
       new KernelWorld(
@@ -57,7 +58,7 @@ final class CredentialRolesTest {
             new AuthRequest.UserAdd("bob", "", true),
             new AuthRequest.UserGrantRole("bob", "a"),
             new AuthRequest.Enable())) {
-      // Commands of the log, as hashing is not needed for users without passwords.
+      // Commit the commands directly to the log. Users without passwords need no hashing.
       world
           .consensus()
           .commit(CommandCodec.encode(1, Identity.ANONYMOUS, new Command.Auth(request)));
@@ -95,8 +96,8 @@ final class CredentialRolesTest {
   }
 
   /**
-   * The store remembers the users that may write the keys of a lease by name, which is not enough
-   * here.
+   * The store caches the names of the users that may write a lease's keys. A name is not enough
+   * here, because callers with the same name have different roles.
    */
   @Test
   void leaseOfOtherKeysStaysClosedToCallersOfTheSameName() {
@@ -110,7 +111,7 @@ final class CredentialRolesTest {
     assertThat(world.done(put("a,b", "b1", 7)).header().revision()).isEqualTo(3);
   }
 
-  /** The roles of a credential may permit a key that the stored user of the lease may not write. */
+  /** A credential's roles may allow attaching a key that the lease's cached user may not write. */
   @Test
   void keyAttachedByACredentialClosesTheLeaseToOthers() {
     world.raiseLevel(FeatureLevel.CREDENTIAL_ROLES);

@@ -127,7 +127,7 @@ final class MemoryAdmissionTest {
     assertThat(isAdmittedAfterNextRound(put(admitted, 70, 0))).isTrue();
   }
 
-  /** The first attempt has the member ask the others and count tombstones in the background. */
+  /** The first attempt makes the member query its peers and count tombstones in the background. */
   private boolean isAdmittedAfterNextRound(PutRequest put) {
     world.time.passMillis(5_000);
     var _ = isAdmitted(put);

@@ -45,8 +45,8 @@ final class CompactorTest {
     world.done(compacted);
 
     assertThat(early).isFalse();
-    // The newest put up to the compact revision stays, and a tombstone of the compact revision
-    // itself.
+    // Compaction keeps the newest put up to the compact revision. It also keeps a tombstone at
+    // exactly that revision.
     assertThat(records())
         .containsExactly(
             new RevisionKey(3, 0, false),
@@ -99,7 +99,7 @@ final class CompactorTest {
         .contains("name=compact-revision, value=3", "name=freed-records, value=1");
   }
 
-  /** Engines that merge files return no space earlier. */
+  /** Engines that merge files reclaim space only after the deletions are durable. */
   @Test
   void deletionsBecomeDurableWithoutFurtherWrites() {
     putsThenCompact();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which records a comparison reads: every member waits for them while it applies. */
+/** Tests which records a comparison reads. These reads delay the apply lane of every member. */
 final class ComparesTest {
   private static final int KEYS = 100;
   private static final long LEASE = 7;

@@ -26,7 +26,7 @@ final class RecoveryMemoryTest {
   private static final int VERSIONS = 32;
   private static final long LIMIT = 2 << 20;
 
-  /** Each of the 32 parts of the history has all keys, which take 1 MB. */
+  /** Each of the 32 parts of the history contains every key. The keys total 1 MB. */
   @Test
   void keysWithManyVersionsAreLoadedWithinTheLimit() {
     try (KernelWorld world = new KernelWorld()) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Key files as people save them. */
+/** Tests key files in the various forms in which users save them. */
 final class ArchiveKeysTest {
   private static final String HEX =
       "00010203040506070809ffbf0c0d0e0f101112131415161718191a1b1c1d1e1f";

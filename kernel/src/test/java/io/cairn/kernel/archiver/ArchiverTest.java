@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a member archives can be restored exactly, whatever happens to the member or the store. */
+/** An archive restores exactly, despite any failure of the member or the object store. */
 final class ArchiverTest {
   private static final long MINUTE_MILLIS = 60_000;
   private static final String KEY = "a".repeat(64);
@@ -80,7 +80,7 @@ final class ArchiverTest {
     Random dice = new Random(seed);
     try (ArchivingMember faulty =
         new ArchivingMember(seed, new VirtualObjectStore(), new VirtualTime(seed))) {
-      // The short retention causes frequent bases, and the store refuses to delete older ones.
+      // The short retention causes frequent bases, and the store refuses to delete older bases.
       faulty.retentionMillis = 2_000;
       faulty.start();
       int[] failuresIn = {12};

@@ -54,7 +54,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sole member on virtual time that writes an archive, and remembers its state at each revision.
+ * A single member in virtual time. It writes an archive and records its own state at each revision.
  */
 final class ArchivingMember implements AutoCloseable {
   static final int OBJECT_BYTES = 2048;
@@ -80,7 +80,7 @@ final class ArchivingMember implements AutoCloseable {
   final List<String> logged = new ArrayList<>();
   final NavigableMap<Long, Moment> moments = new TreeMap<>();
 
-  // These apply from the next start on.
+  // These settings take effect at the next start.
   ArchiveKeys keys = ArchiveKeys.NONE;
   long retentionMillis;
   long journalBytes = 1 << 20;
@@ -143,7 +143,7 @@ final class ArchivingMember implements AutoCloseable {
     consensus = new InlineConsensus(KernelWorld.MEMBER, consensus.log());
   }
 
-  /** A member with a copy of this member's current data, not started. */
+  /** Returns an unstarted member with a copy of this member's current data. */
   ArchivingMember copy(long seed) {
     done(kernel().flusher().flush());
     ArchivingMember copy = new ArchivingMember(seed, store, new VirtualTime());
@@ -218,7 +218,8 @@ final class ArchivingMember implements AutoCloseable {
     return new ArchiveReader(timeline(), Runnable::run, (_, _) -> {});
   }
 
-  /** Restores {@code revision} into a new member, and compares it with this member at that time. */
+  /** Restores {@code revision} into a new member, and compares the result with this member's state
+   * at that revision. */
   void assertRestores(ArchiveReader reader, long revision) throws IOException {
     Moment expected = Objects.requireNonNull(moments.get(revision));
     CrashingEngine restored = new CrashingEngine();
@@ -329,7 +330,8 @@ final class ArchivingMember implements AutoCloseable {
         done(member.kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL))).kvs().stream()
             .map(kv -> KeyValueFormat.decode(kv.compact()))
             .toList(),
-        // There the member responds with a hash from before the compaction, as etcd does.
+        // At the compact revision, the member responds with a hash from before the compaction, as
+        // etcd does.
         state.compactRevision() == state.revision()
             ? 0
             : done(member.maintenance().hashKv(Caller.LOCAL, 0)).hash(),
@@ -373,7 +375,8 @@ final class ArchivingMember implements AutoCloseable {
             usual.watch(),
             usual.cluster(),
             usual.retention(),
-            // Flushed records leave the memory early, so that the archiver reads the engine too.
+            // Flushed records are evicted from memory early, so that the archiver reads the engine
+            // too.
             new KernelOptions.Memory(0, 1 << 16),
             usual.flush()),
         new Kernel.Parts(

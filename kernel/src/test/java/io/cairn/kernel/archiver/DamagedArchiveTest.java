@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** A reader names a damaged object and the last revision that can be restored. */
 final class DamagedArchiveTest {
-  /** A way to damage an object, and what the reader says about it with and without encryption. */
+  /** A way to damage an object, and the reader's error message with and without encryption. */
   record Damage(String name, UnaryOperator<byte[]> change, String message) {
     @Override
     public String toString() {
@@ -61,7 +61,8 @@ final class DamagedArchiveTest {
   }
 
   /**
-   * Writes one delta for each of five revisions, and returns the name of the one that ends at 4.
+   * Writes one delta for each of five revisions, and returns the name of the delta that ends at
+   * revision 4.
    */
   private String archive() throws IOException {
     member.start();

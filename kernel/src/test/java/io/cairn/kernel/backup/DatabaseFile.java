@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a bbolt database as bbolt does, and is stricter: every page below the high-water mark is
- * reached exactly once, keys ascend within and across pages, a branch repeats the first key of its
- * child and has at least two children.
+ * Reads a bbolt database with stricter checks than bbolt's. Every page below the high-water mark
+ * must be reached exactly once. Keys must ascend within and across pages. A branch must have at
+ * least two children and repeat the first key of each.
  */
 public final class DatabaseFile {
   private static final int PAGE = 4096;
@@ -28,7 +28,7 @@ public final class DatabaseFile {
     this.file = ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** The buckets in their order, each with its entries in theirs. */
+  /** Returns the buckets and their entries, both in stored order. */
   public static SequencedMap<String, SequencedMap<Bytes, Bytes>> read(byte[] bytes) {
     return new DatabaseFile(bytes).buckets();
   }
@@ -119,7 +119,7 @@ public final class DatabaseFile {
     }
   }
 
-  /** Checks number and type of a page and notes it and its overflow. */
+  /** Checks the number and type of a page, and marks the page and its overflow pages as visited. */
   private int visit(long number, int type) {
     int at = (int) number * PAGE;
     assertThat(file.getLong(at)).isEqualTo(number);

@@ -93,7 +93,8 @@ final class DatabaseReaderTest {
     assertThat(content(open(file))).isEqualTo(buckets);
   }
 
-  /** Whichever byte is changed, opening returns some content or refuses, and soon. */
+  /** Whichever byte is corrupted, the reader must promptly return some content or refuse the file.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void noDamageDoesMoreThanBeRefused(long seed) throws IOException {
@@ -101,7 +102,7 @@ final class DatabaseReaderTest {
     Random random = new Random(seed);
     for (int i = 0; i < 400; i++) {
       byte[] damaged = file.clone();
-      // The beginning of a page has more that can break.
+      // Favour the start of a page, where corruption has the most effect.
       int page = random.nextInt(file.length / PAGE) * PAGE;
       int at = random.nextBoolean() ? page + random.nextInt(64) : random.nextInt(file.length);
       damaged[at] = (byte) random.nextInt();
@@ -170,7 +171,7 @@ final class DatabaseReaderTest {
     return WrittenDatabase.of(buckets);
   }
 
-  /** Where the only branch begins. */
+  /** Returns the offset of the only branch page. */
   private static int branch(ByteBuffer file) {
     for (int at = 4 * PAGE; at < file.limit(); at += PAGE) {
       if (file.getLong(at) == at / PAGE && file.getShort(at + 8) == Pages.BRANCH) {

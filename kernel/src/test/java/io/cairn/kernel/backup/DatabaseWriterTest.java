@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 final class DatabaseWriterTest {
-  /** As long as the key of a revision. */
+  /** The length of a revision key. */
   private static final int KEY_BYTES = 17;
 
   @Test
@@ -33,7 +33,8 @@ final class DatabaseWriterTest {
     assertThat(file).hasSize(4 * 4096);
   }
 
-  /** Around the sizes at which pages fill up, overflow, and trees grow another level. */
+  /** The counts are near the points at which a page fills up or overflows, or a tree gains a level.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 122, 123, 124, 125, 246, 247, 15_007, 15_008})
   void everyNumberOfEntriesIsReadBackAsItWas(int count) {
@@ -47,7 +48,8 @@ final class DatabaseWriterTest {
     assertThat(DatabaseFile.depth(file)).isEqualTo(depth(count));
   }
 
-  /** A branch has room for 123 keys, but when another comes its last child goes with that one. */
+  /** A branch holds 123 keys. When one more arrives, the last child moves to the next branch
+   * together with the new key. */
   private static int depth(int leaves) {
     if (leaves == 1) {
       return 1;
@@ -79,7 +81,7 @@ final class DatabaseWriterTest {
       TreeMap<Bytes, Bytes> entries = new TreeMap<>();
       int count = random.nextInt(1 << random.nextInt(12));
       for (int i = 0; i < count; i++) {
-        // Also keys so long that only a few, or not even two, fit into a branch.
+        // Include keys so long that a branch page holds only a few of them, or fewer than two.
         byte[] key = new byte[1 + random.nextInt(1 << (1 + random.nextInt(13)))];
         byte[] value = new byte[random.nextInt(1 << random.nextInt(16))];
         random.nextBytes(key);
@@ -95,8 +97,9 @@ final class DatabaseWriterTest {
   }
 
   /**
-   * The keys of branches are kept until their page is full, which takes thousands of leaves. An
-   * engine's keys are slices of arrays that hold many entries.
+   * The writer retains branch keys until their page is full, which takes thousands of leaves. An
+   * engine's key is a slice of an array with many entries, so retaining the slice would retain them
+   * all.
    */
   @Test
   void keysOfBranchesKeepNoOtherEntries() {
@@ -126,7 +129,7 @@ final class DatabaseWriterTest {
     assertThat(kept[0]).isEqualTo(leaves);
   }
 
-  /** An engine's cursor copies and checks an entry each time it is asked for it. */
+  /** An engine's cursor copies and verifies an entry on every access. */
   @Test
   void eachPassReadsAnEntryOnce() {
     int count = 1000;
@@ -164,7 +167,8 @@ final class DatabaseWriterTest {
     for (int i = 0; i < count; i++) {
       byte[] value = new byte[valueLength];
       Arrays.fill(value, (byte) i);
-      // As long as a revision's key, which decides how many fit into a branch.
+      // Use the length of a revision key, because the length determines how many keys fit into a
+      // branch.
       entries.put(Bytes.utf8(String.format("%010d-------", i)), Bytes.of(value));
     }
     return entries;

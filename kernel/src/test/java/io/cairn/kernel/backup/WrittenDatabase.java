@@ -22,7 +22,7 @@ public final class WrittenDatabase {
     return of(buckets, Long.MAX_VALUE);
   }
 
-  /** The same file, followed by its SHA-256. */
+  /** Returns the database followed by its SHA-256 digest. */
   public static byte[] withDigest(byte[] database) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(database);
@@ -34,7 +34,7 @@ public final class WrittenDatabase {
     }
   }
 
-  /** Shows an array as a file. */
+  /** Wraps an array as a file. */
   public static DatabaseBytes bytes(byte[] file) {
     return new DatabaseBytes() {
       @Override

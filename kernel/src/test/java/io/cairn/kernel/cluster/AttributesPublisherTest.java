@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The messages of a member while it waits for its cluster, and after it has found it. */
+/** Tests what a member logs before and after it has found its cluster. */
 final class AttributesPublisherTest implements Proposer, EventLog {
   private final VirtualTime time = new VirtualTime();
   private final List<String> lines = new ArrayList<>();
@@ -62,7 +62,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
                 + " http://c:2379]}");
   }
 
-  /** As one that was removed before it had met its cluster. */
+  /** This case occurs when a member is removed before its first contact with the cluster. */
   @Test
   void memberThatNoLeaderHasContactedSaysSo() {
     knowsCluster = false;

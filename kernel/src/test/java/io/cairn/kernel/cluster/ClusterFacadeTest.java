@@ -46,7 +46,8 @@ final class ClusterFacadeTest {
     world.time.run();
   }
 
-  /** Before any lane runs, so that the member publishes its attributes afterwards. */
+  /** Must be called before any lane runs, so that the member publishes its attributes afterwards.
+   */
   private static void enter(KernelWorld into) {
     into.consensus()
         .proposeChange(
@@ -288,7 +289,7 @@ final class ClusterFacadeTest {
   @Test
   void learnerServesNoRequestsOfThisService() {
     world.done(cluster.add(Caller.LOCAL, OTHER_PEER, false));
-    // As if this member were the learner: the configuration says so.
+    // Set a configuration in which this member is the learner.
     world.kernel().memberStatus().configuration(new Configuration(List.of(1L), List.of(SELF.id())));
 
     assertThat(world.refused(cluster.list(Caller.LOCAL, false)))

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Member 1 is asked; a cluster is written as one letter per voter: see {@link #cluster}. */
+/** Member 1 receives the requests. A cluster is written as one letter per voter; see {@link
+ * #cluster}. */
 final class StrictChecksTest {
   private static final @Nullable Reason FINE = null;
   private static final Reason NOT_STARTED = new Reason.NotEnoughStarted();
@@ -99,7 +100,8 @@ final class StrictChecksTest {
     return new StrictChecks(cluster(row.cluster), 1, health(row.cluster));
   }
 
-  /** c: connected for long; f: for a moment; d: started, but down; u: never started. */
+  /** Builds a cluster from one letter per voter: c (long connected), f (just connected), d (started
+   * but down) or u (never started). */
   private static Membership cluster(String letters) {
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < letters.length(); i++) {

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader and a registry of a release that knows level 3. */
+/** Tests a leader and a registry whose release supports feature level 3. */
 final class VersionAgreementTest implements Proposer {
   private final VirtualTime time = new VirtualTime();
   private final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(1, 1));
@@ -165,7 +165,7 @@ final class VersionAgreementTest implements Proposer {
 
       @Override
       public void log(Level level, String message, Field... fields) {
-        // No test reads it.
+        // No test reads the log.
       }
     };
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class CommandCodecTest {
   private static final long SEED = Long.getLong("cairn.seed", 1);
 
-  /** The worked example: 17 or 18 bytes over the encoded put for a put of maximal size. */
+  /** For a put of maximum size, the command is 17 or 18 bytes larger than the encoded put. */
   @Test
   void sizeOfLargestPutIsThatOfThePutAndAFixedOverhead() {
     Put put = new Put(PutRequest.of(Bytes.utf8("k"), Bytes.of(new byte[1_500_000])));

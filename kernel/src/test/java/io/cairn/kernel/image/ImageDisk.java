@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A disk whose free space the test sets, and which calls the test before each sync of a file. */
+/** A disk with configurable free space. It calls a test hook before each file sync. */
 final class ImageDisk implements Disk {
   final VirtualDisk files;
   long freeBytes = Long.MAX_VALUE;

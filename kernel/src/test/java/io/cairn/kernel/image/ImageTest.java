@@ -84,14 +84,15 @@ final class ImageTest {
         }
       }
       member.disk.beforeSync = () -> {};
-      // A record that an image had lost would stay in the engine forever.
+      // If an image omitted a record, that record would stay in the engine forever.
       member.run.put("last", "v", 0);
       member.run.compact(member.run.revision(), true);
       assertThat(member.engine().records()).isEqualTo(member.run.content(0).size());
     });
 
     assertThat(loaded[0]).as("images loaded").isPositive();
-    // Only an image that was saved at a stop can be torn, and only a compaction makes one unusable.
+    // Only an image that was saved at shutdown can be torn, and only a compaction makes one
+    // unusable.
     assertThat(reasons)
         .allMatch(reason -> reason.matches(".*(last compaction|format|header|frame).*"));
   }
@@ -378,7 +379,8 @@ final class ImageTest {
     assertThat(reasons.getLast()).isEqualTo(reason);
   }
 
-  /** Loads the image from a copy of the disk. If it is used, it must give the index of a scan. */
+  /** Loads the image from a copy of the disk. An accepted image must yield the same index as a full
+   * scan. */
   private boolean load(VirtualDisk original, CrashingEngine engine) {
     VirtualDisk disk = original.copy();
     ImageLoader.Loaded loaded =
@@ -399,7 +401,8 @@ final class ImageTest {
     return true;
   }
 
-  /** Every record of the index, after an unfinished compaction has been completed as at a start. */
+  /** Completes any unfinished compaction, as startup does, and returns every record of the index.
+   */
   private static List<Object> contentOf(KeyIndex index, Recovery.Recovered state) {
     assertThat(index.published().revision()).isEqualTo(state.revision());
     IndexWriter writer = index.writer();

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A sole member that keeps an image, through its restarts. Use it at the scale {@link #SMALL}. */
+/** A single, restartable member that maintains an index image. Use it at the scale {@link #SMALL}.
+ */
 final class ImagedMember implements AutoCloseable {
-  /** Any store gets an image, in frames of one page. Pauses last a second. */
+  /** At this scale, a store of any size gets an image. A frame holds one page, and a pause lasts
+   * one second. */
   static final Scale SMALL = new Scale(4, 1 << 12, 10);
 
   static final String LOADED = "loaded the image of the key index";
@@ -68,7 +70,7 @@ final class ImagedMember implements AutoCloseable {
     restart(crashed(random), keepsImage);
   }
 
-  /** Stops in order and starts again. */
+  /** Stops the member gracefully and restarts it. */
   void restart() throws IOException {
     run.close();
     restart(engine().crash(engine().commits()), true);

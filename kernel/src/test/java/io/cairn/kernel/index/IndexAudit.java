@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Walks all of an index that is at rest and checks what must hold of its pages. */
+/** Traverses an idle index and checks the invariants of its pages. */
 final class IndexAudit {
 
   private final PageSlab slab;
@@ -26,8 +26,8 @@ final class IndexAudit {
   }
 
   /**
-   * Checks order, counts and separators, and that every page is in the tree, waiting for readers,
-   * or free.
+   * Checks order, counts and separators. Also checks that every page is either in the tree,
+   * retained for readers, or free.
    */
   static void check(KeyIndex index) {
     IndexAudit audit = new IndexAudit(index.slab());
@@ -50,7 +50,7 @@ final class IndexAudit {
         .isEqualTo(index.slab().pagesUsed());
   }
 
-  /** A key is attached to a lease exactly if its record says so. */
+  /** Checks that a key is attached to a lease if and only if its record names that lease. */
   private void checkLeases(KeyIndex index) {
     try (IndexView view = index.view()) {
       assertThat(leased)

@@ -117,7 +117,7 @@ final class IndexModel {
         .toArray();
   }
 
-  /** Drops the records that the rules of compaction require, and returns their names. */
+  /** Drops the records that compaction must remove, and returns their names. */
   Set<String> compact(long compactRevision) {
     TreeSet<String> dropped = new TreeSet<>();
     for (Iterator<List<Entry>> i = keys.values().iterator(); i.hasNext(); ) {

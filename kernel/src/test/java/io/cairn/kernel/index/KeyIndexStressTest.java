@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Readers concurrent with a writer, and the memory that is needed. */
+/** Tests readers that run concurrently with a writer, and the memory usage of the index. */
 @Tag("slow")
 final class KeyIndexStressTest {
 
@@ -44,7 +44,8 @@ final class KeyIndexStressTest {
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       AtomicBoolean stop = new AtomicBoolean();
       AtomicLong views = new AtomicLong();
-      // The newest offers; readers also try old ones, which must be refused or intact.
+      // The most recently published roots. Readers also try older roots, which must be either
+      // refused or intact.
       Offer[] offers = new Offer[4];
       Arrays.fill(offers, new Offer(index.published(), 0));
       Runnable reader =
@@ -146,7 +147,7 @@ final class KeyIndexStressTest {
     return keys;
   }
 
-  /** Random bytes share nothing, so every byte of a key counts as its own. */
+  /** Random keys share no prefixes, so the overhead is measured against the full key length. */
   @ParameterizedTest
   @CsvSource({"1000000, 8", "250000, 32"})
   void keysTakeAtMost64BytesEachBesideTheirOwn(int count, int length) {
@@ -166,7 +167,8 @@ final class KeyIndexStressTest {
     }
   }
 
-  /** Keys as Kubernetes gives them to its events, of which it attaches a thousand to a lease. */
+  /** The keys resemble those of Kubernetes events. Kubernetes attaches a thousand events to each
+   * lease. */
   @ParameterizedTest
   @CsvSource({"false, 90", "true, 180"})
   void keysOfEventsTakeTheirPlaceTwiceIfLeased(boolean leased, int bytesMax) {

@@ -24,7 +24,8 @@ final class KeyIndexTest {
 
   /** An index and its model, which get the same changes. */
   private static final class World {
-    /** Ids of all widths, neighbours, and the last one, behind which there is no other. */
+    /** Lease IDs of all widths, including adjacent IDs and the highest ID, which has no successor.
+     */
     private static final long[] LEASES = {1, 2, 0xffff, 0x0a0b0c0d0e0f1011L, -2, -1};
 
     final KeyIndex index = new KeyIndex();
@@ -39,7 +40,7 @@ final class KeyIndexTest {
       keys = new RandomKeys(random, seed % 3 == 0 ? 20_000 : 1_100);
     }
 
-    /** One revision of one to a few changes. */
+    /** Writes one revision with one or a few changes. */
     void change() {
       revision++;
       int subs = random.nextInt(10) == 0 ? 1 + random.nextInt(300) : 1;
@@ -305,7 +306,7 @@ final class KeyIndexTest {
     }
   }
 
-  /** Clients that consume keys in order leave the deleted ones before the next. */
+  /** A client that consumes keys in order leaves many deleted keys before the first live key. */
   @Test
   void keyBehindManyDeletedOnesIsFoundQuickly() {
     int deleted = 200_000;
@@ -322,7 +323,7 @@ final class KeyIndexTest {
       long visiting = Long.MAX_VALUE;
       for (int round = 0; round < 20; round++) {
         skipping = Math.min(skipping, nanosToFirstKey(writer, IndexReader.LATEST, 1 + deleted));
-        // A scan at a numbered revision visits every deleted key.
+        // A scan at an explicit revision visits every deleted key.
         visiting = Math.min(visiting, nanosToFirstKey(writer, 1 + 2 * deleted, 1 + deleted));
       }
 
@@ -331,7 +332,7 @@ final class KeyIndexTest {
   }
 
   /**
-   * Measures the processor time of this thread, which other work on the machine does not add to.
+   * Measures this thread's CPU time, which excludes other work on the machine.
    */
   private static long nanosToFirstKey(IndexWriter writer, long revision, long created) {
     long began = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
@@ -433,7 +434,7 @@ final class KeyIndexTest {
     }
   }
 
-  /** The apply lane waits for a step, so that must not take longer for a longer history. */
+  /** Each step blocks the apply lane, so the duration of a step must not grow with the history. */
   @ParameterizedTest
   @ValueSource(ints = {1, 10_000, 19_999})
   void historyOfAHotKeyIsCompactedInSmallSteps(int compactRevision) {

@@ -80,7 +80,8 @@ final class LeafEncodingTest {
   }
 
   /**
-   * If this test fails, images on disk have another format: raise the version with the checksum.
+   * If this test fails, the on-disk image format has changed. Raise the version when you update the
+   * checksum.
    */
   @Test
   void encodingBelongsToItsVersion() {

@@ -9,10 +9,10 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 final class LoadRunTest {
-  /** The stack of a server's threads. */
+  /** The stack size of a server's threads. */
   private static final int STACK_BYTES = 512 << 10;
 
-  /** A start that sorts keys of the store must not depend on what they are. */
+  /** Startup sorts the keys of the store, and must succeed for any set of keys. */
   @Test
   void keysThatArePrefixesOfEachOtherNeedNoDeepStack() throws Exception {
     int keys = 2_600;

@@ -6,7 +6,7 @@ import io.cairn.spi.store.KeyRange;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Generates keys and ranges with edge cases, often the same ones again. */
+/** Generates keys and ranges, with edge cases and frequent repeats. */
 final class RandomKeys {
 
   private final Random random;
@@ -30,7 +30,7 @@ final class RandomKeys {
     };
   }
 
-  /** Only zero, one, 0x7f, 0x80 and 0xff bytes, so that padding and signs would show. */
+  /** Uses only the bytes 0, 1, 0x7f, 0x80 and 0xff, to expose padding and sign errors. */
   private Bytes extremes(int length) {
     byte[] values = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff};
     byte[] key = new byte[length];

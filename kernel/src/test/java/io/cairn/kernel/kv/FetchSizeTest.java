@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Few fetches for small records, little memory for large ones. */
+/** Small records must need few fetches, and large records must need little memory. */
 final class FetchSizeTest {
   private final FetchSize size = new FetchSize();
 

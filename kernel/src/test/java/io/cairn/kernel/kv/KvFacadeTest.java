@@ -62,7 +62,7 @@ final class KvFacadeTest {
   @Test
   void learnerReadsForItselfButNotForClients() {
     put("k", "v");
-    // As if this member were the learner: the configuration says so.
+    // Set a configuration in which this member is the learner.
     world
         .kernel()
         .memberStatus()
@@ -123,7 +123,7 @@ final class KvFacadeTest {
     assertThat(world.done(many).succeeded()).isTrue();
   }
 
-  /** Applying collects some keys at a time. */
+  /** The apply lane collects the keys in batches. */
   @Test
   void manyKeysAreDeletedInOneRevision() {
     for (int i = 0; i < 2_500; i++) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Answers that are longer than the free memory. */
+/** Tests responses that are larger than the free memory. */
 final class LongRangeTest {
   private static final int KEYS = 300;
   private static final int VALUE_BYTES = 20_000;
@@ -229,7 +229,7 @@ final class LongRangeTest {
     assertThat(world.refused(ask(call, ALL))).isEqualTo(new Reason.CallCanceled());
   }
 
-  /** On the lane it would end the process. */
+  /** An uncaught error on the lane would terminate the process. */
   @Test
   void errorOfAReadEndsThatReadAndNotItsLane() {
     NarrowCall call = NarrowCall.withoutLine(ALL_BYTES);
@@ -249,7 +249,7 @@ final class LongRangeTest {
     return (LongRangeResult) world.done(ask(call, request));
   }
 
-  /** All parts, which have the announced length. */
+  /** Returns all parts, and checks that they add up to the declared length. */
   private List<List<Bytes>> parts(LongRangeResult answer) {
     List<List<Bytes>> parts = new ArrayList<>();
     long left = answer.fieldBytes();
@@ -257,7 +257,7 @@ final class LongRangeTest {
       List<Bytes> part = world.done(answer.next());
       parts.add(part);
       for (Bytes kv : part) {
-        // A tag, and a length of one byte for seven bits of it.
+        // Each key-value is preceded by a tag and a varint length.
         left -= 1 + (kv.length() < 1 << 7 ? 1 : kv.length() < 1 << 14 ? 2 : 3) + kv.length();
       }
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A call with little memory for its answer; the test decides how long waiting takes. */
+/** A call with little memory for its response. The test controls how long the call waits. */
 final class NarrowCall implements Caller.Call, AnswerRoom {
   final CompletableFuture<Void> line = new CompletableFuture<>();
   final CompletableFuture<Void> turn = new CompletableFuture<>();
@@ -28,7 +28,7 @@ final class NarrowCall implements Caller.Call, AnswerRoom {
     this.roomBytes = roomBytes;
   }
 
-  /** A call that waits for memory without success, and gets its turn at once. */
+  /** Returns a call whose wait for memory fails, but which gets its turn immediately. */
   static NarrowCall withoutLine(long roomBytes) {
     NarrowCall call = new NarrowCall(roomBytes);
     call.line.completeExceptionally(new StoreException(new Reason.ResponsesExhausted()));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tokens that were issued before users or roles changed. */
 final class OutdatedTokenTest {
-  /** As in etcd, which compares the revisions after each local read. */
+  /** This matches etcd, which compares the revisions after each local read. */
   @Test
   void transactionWithoutKeysNeedsACurrentToken() {
     KernelOptions options =

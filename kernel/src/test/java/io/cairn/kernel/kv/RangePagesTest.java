@@ -106,7 +106,7 @@ final class RangePagesTest {
     assertThat(world.engine().records()).isEqualTo(15);
   }
 
-  /** Without an order; requests that name one are refused. */
+  /** The requests have no sort order, because a stream refuses requests that specify an order. */
   @Test
   void sortedStreamIsTheSortedRangeWhateverItIsSortedBy() {
     Random random = new Random(5);
@@ -194,7 +194,7 @@ final class RangePagesTest {
     assertThat(call.taken).isZero();
   }
 
-  /** Keys and rows are collected too, however small the answer is. */
+  /** Collecting keys and rows takes memory even if the response is small. */
   @Test
   void keysAndRowsNeedRoomToo() {
     put(2000, 1);

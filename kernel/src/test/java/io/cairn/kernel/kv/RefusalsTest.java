@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * The reason for which each request is refused, on a store whose key {@code k} was put in revision
- * 2.
+ * Tests the reason for which each request is refused. The store has the key {@code k}, written at
+ * revision 2.
  */
 final class RefusalsTest {
   private static final Bytes K = Bytes.utf8("k");
@@ -231,7 +231,8 @@ final class RefusalsTest {
 
   @Test
   void largestRequestIsAccepted() {
-    // 16 bytes of envelope (ids of this member have eight bytes), 3 of key, 4 before the value.
+    // The envelope takes 16 bytes (this member's IDs have eight), the key takes 3, and 4 more
+    // precede the value.
     int value = 1_572_864 - 16 - 3 - 4;
 
     assertThat(

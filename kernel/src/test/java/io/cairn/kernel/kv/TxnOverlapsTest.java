@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nested transactions; random ones are compared with a model elsewhere. */
+/** Tests nested transactions. Other tests compare random transactions with a model. */
 final class TxnOverlapsTest {
   private static Operation put(String key) {
     return PutRequest.of(Bytes.utf8(key), Bytes.EMPTY);

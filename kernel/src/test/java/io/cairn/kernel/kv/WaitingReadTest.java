@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class WaitingReadTest {
   private static final RangeRequest ALL = RangeRequest.of(KeyRange.ALL);
 
-  /** A request of the store, by its name. */
+  /** A named request to the store. */
   record Read(String name, Function<TestMember, Function<Caller, CompletionStage<?>>> ask) {
     @Override
     public String toString() {
@@ -73,7 +73,7 @@ final class WaitingReadTest {
     }
   }
 
-  /** As while a member receives the state of another one, which may take hours. */
+  /** Reads wait like this while a member receives a snapshot, which may take hours. */
   @ParameterizedTest
   @FieldSource("READS")
   void readsOfClientsThatHaveGivenUpDoNotPileUp(Read read) {

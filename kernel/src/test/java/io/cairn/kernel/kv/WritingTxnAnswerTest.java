@@ -25,11 +25,11 @@ import io.cairn.virtualtime.VirtualTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The reads that writing transactions make for their responses. */
+/** Tests the reads that a write transaction performs to build its response. */
 final class WritingTxnAnswerTest {
   private static final int VALUE_BYTES = 10_000;
 
-  /** Keys with more bytes than may be read without reserving memory. */
+  /** Enough keys that reading them requires a memory reservation. */
   private static final int KEYS = 500;
 
   private static final RangeRequest ALL = RangeRequest.of(KeyRange.ALL);

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The requests about leases, and their expiry, in virtual time. */
+/** Tests lease requests and lease expiry in virtual time. */
 final class LeaseFacadeTest {
   private final LeaseWorld world = new LeaseWorld();
 
@@ -190,8 +190,8 @@ final class LeaseFacadeTest {
   void renewalFailsWithoutConfirmedLeadership() {
     world.grant(1, 60);
     assertThat(world.keepAlive(1)).isCompleted();
-    // Another member may lead from here on, although this one was confirmed at the same time by its
-    // own clock.
+    // Another member may now be the leader, even though this member's clock has not advanced since
+    // its last confirmation.
     world.confirmsLeadership = false;
 
     assertThat(reasonOf(world.keepAlive(1))).isEqualTo(new Reason.NotPrimaryLessor());

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What leases keep when the leader changes; each member has a virtual time of its own. */
+/** Tests which lease state survives a leader change. Each member has its own virtual clock. */
 final class LeaseFailoverTest {
   private final LocalNetwork peers = new LocalNetwork();
   private final LeaseWorld first = new LeaseWorld(2, peers);
@@ -52,7 +52,7 @@ final class LeaseFailoverTest {
     assertThat(first.proposed).containsOnly(new Command.LeaseGrant(1, 10));
   }
 
-  /** Keys are not sent between members: those of one lease can be more than a message may hold. */
+  /** Members do not send each other a lease's keys, because the keys may not fit in one message. */
   @Test
   void followerReportsRemainingTimeFromLeaderAndKeysFromItself() {
     grantEverywhere(1, 10);
@@ -184,7 +184,8 @@ final class LeaseFailoverTest {
     assertThat(first.registry.findLease(1)).isEqualTo(new LeaseRegistry.Lease(1, 1000, 0, 1));
   }
 
-  /** The second member asks the first, which leads and has lanes of its own. */
+  /** Renews a lease at the second member, which forwards the request to the first. The first member
+   * is the leader and has its own lanes. */
   private KeptAlive renewAtFollower(long id) {
     CompletableFuture<KeptAlive> renewal = second.keepAlive(id);
     first.time.run();

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client gives a lease the id of one that is about to expire. */
+/** A client reuses the ID of a lease that is about to expire. */
 final class LeaseOfTheSameIdTest {
   private final TestMember member =
       TestMember.leader(new VirtualTime(), new CrashingEngine(), new MemoryEngines());

@@ -147,7 +147,7 @@ final class LeaseWorld implements Proposer, Consensus {
             true,
             cluster.joinedMembers()),
         options.retention(),
-        // Few keys fill the largest answer.
+        // A few keys are enough to reach the response size limit.
         new KernelOptions.Memory(32 << 20, 1 << 20),
         options.flush());
   }
@@ -186,7 +186,7 @@ final class LeaseWorld implements Proposer, Consensus {
             store));
   }
 
-  /** Puts keys that are attached to a lease, in the revision that the store has already. */
+  /** Puts keys that are attached to a lease, without advancing the store's revision. */
   void attach(long lease, String... keys) {
     for (int i = 0; i < keys.length; i++) {
       store.index().writer().put(Bytes.utf8(keys[i]), 7, i, lease);

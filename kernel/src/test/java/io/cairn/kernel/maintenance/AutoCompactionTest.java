@@ -41,8 +41,8 @@ final class AutoCompactionTest {
   void retentionByPeriodCompactsEveryHour() {
     start(new Retention.Period(TimeUnit.HOURS.toNanos(5)));
 
-    // One revision a minute, so that the revision tells the time. As in etcd, compaction is checked
-    // before the sample of that time is taken: the oldest sample is a period and a tenth old.
+    // The test writes one revision per minute, so revisions measure time. As in etcd, compaction is
+    // checked before the sample of that minute is taken, so the oldest sample is 1.1 periods old.
     passMinutes(5 * 60 - 1);
     assertThat(floors()).as("nothing is that old").isEmpty();
 
@@ -153,7 +153,7 @@ final class AutoCompactionTest {
     return compaction;
   }
 
-  /** A revision per minute, published before the timers of that minute run. */
+  /** Advances time and publishes one revision per minute, before that minute's timers run. */
   private void passMinutes(int minutes) {
     for (int i = 0; i < minutes; i++) {
       time.passMillis(MINUTE - 1);

@@ -79,7 +79,7 @@ final class BackupTest {
     KeyValue small = put("small", 2, 3);
     KeyValue big = put("big", 3, 100_000);
     store.tombstone(Bytes.utf8("small"), 4, 1);
-    // The beginning of an entry whose rest has not reached the engine yet.
+    // Simulate an entry that has only partly reached the engine.
     put("later", 5, 3);
     store.number(Tables.REVISION, 4);
 
@@ -260,7 +260,7 @@ final class BackupTest {
     return stage.toCompletableFuture().join();
   }
 
-  /** Keys as text, or in hexadecimal if they are not; values in hexadecimal. */
+  /** Formats text keys as strings. Other keys and all values are formatted in hexadecimal. */
   private static Map<String, String> texts(Map<Bytes, Bytes> entries) {
     SequencedMap<String, String> texts = new LinkedHashMap<>();
     entries.forEach((key, value) -> {

@@ -212,7 +212,7 @@ final class DamagedStorageTest {
     assertThat(successors).isEmpty();
   }
 
-  /** A leader that cannot send its state would keep a new member out of the cluster for ever. */
+  /** A leader that cannot send a snapshot would keep a new member out of the cluster for ever. */
   @Test
   void damageFoundWhileTheStateIsSentIsReported() {
     try (KernelWorld world = new KernelWorld()) {

@@ -118,7 +118,7 @@ final class EngineQuotaTest {
     assertThat(proposer.commands).isEmpty();
   }
 
-  /** A leader whose engine has failed still proposes until it has handed over. */
+  /** A leader whose engine has failed still proposes until it has transferred leadership. */
   @Test
   void failedEngineRaisesNoAlarm() {
     time.run();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader and two members whose answers the test chooses. */
+/** A leader and two members whose responses the test chooses. */
 final class HistoryComparisonTest {
   private static final long MINUTE_MILLIS = 60_000;
 
@@ -33,8 +33,8 @@ final class HistoryComparisonTest {
   private final List<Long> others = new ArrayList<>();
 
   /**
-   * The error that each member adds to the true hash; a member that is absent does not know the
-   * hash.
+   * The offset that each member adds to the correct hash. A member without a map entry does not
+   * know the hash.
    */
   private final Map<Long, Integer> errors = new HashMap<>();
 
@@ -171,7 +171,7 @@ final class HistoryComparisonTest {
     long revision = leader.revision();
     int hash = leader.hash(revision).hash();
     errors.clear();
-    // As if this member were the learner: the configuration says so.
+    // Set a configuration in which this member is the learner.
     leader
         .kernel
         .memberStatus()

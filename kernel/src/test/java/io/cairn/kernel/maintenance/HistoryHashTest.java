@@ -162,7 +162,7 @@ final class HistoryHashTest {
     return ((Progress.Done<Outcome>) progress).result();
   }
 
-  /** One revision: puts or deletes one to three different keys. */
+  /** Writes one revision that puts or deletes one to three different keys. */
   private void write(Random random, int keys, int deletions) {
     revision++;
     Set<Bytes> touched = new HashSet<>();
@@ -201,7 +201,7 @@ final class HistoryHashTest {
     store.number(Tables.COMPACTION_FLOOR, to);
   }
 
-  /** Compacts, and frees nothing, a part, or all unreadable records. */
+  /** Compacts, then frees none, some or all of the unreadable records. */
   private void compact(Random random) {
     raiseFloor(1 + random.nextInt((int) revision));
     if (random.nextBoolean()) {
@@ -220,9 +220,9 @@ final class HistoryHashTest {
     }
   }
 
-  // The rules, from here on.
+  // The methods below implement etcd's rules.
 
-  /** What a finished compaction leaves: see the section on compaction. */
+  /** Returns the records that survive a completed compaction. */
   private Set<Bytes> surviving(long compacted) {
     Map<Bytes, Change> newest = new TreeMap<>();
     Set<Bytes> kept = new HashSet<>();
@@ -261,7 +261,7 @@ final class HistoryHashTest {
     return (int) crc.getValue();
   }
 
-  /** The keep set, incarnation by incarnation. */
+  /** Computes etcd's keep set, handling each lifetime of a key separately. */
   private Set<Bytes> keepSet(long at) {
     Map<Bytes, List<List<Change>>> incarnations = new TreeMap<>();
     for (Change change : history) {

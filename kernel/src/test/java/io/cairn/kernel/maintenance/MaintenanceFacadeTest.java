@@ -186,7 +186,7 @@ final class MaintenanceFacadeTest {
     assertThat(world.logged).anyMatch(line -> line.startsWith("finished defragment"));
   }
 
-  /** After which an operator disarms the alarm of a full store, and writes go on. */
+  /** After defragmentation, an operator disarms the NOSPACE alarm and expects writes to resume. */
   @Test
   void defragmentationFreesWhatIsBeingCompacted() {
     for (int i = 0; i < 3000; i++) {

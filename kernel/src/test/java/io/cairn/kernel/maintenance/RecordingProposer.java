@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Records proposals and lets the test answer them. */
+/** Records proposals and lets the test complete them. */
 final class RecordingProposer implements Proposer {
   final List<Command<?>> commands = new ArrayList<>();
   final List<CompletableFuture<@Nullable Object>> answers = new ArrayList<>();

@@ -45,6 +45,6 @@ final class SizedEngine implements StorageEngine {
 
   @Override
   public void close() {
-    // Holds nothing.
+    // There is nothing to release.
   }
 }

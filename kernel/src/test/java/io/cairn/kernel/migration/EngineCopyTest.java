@@ -83,7 +83,7 @@ final class EngineCopyTest {
         .hasMessageContaining("checksum");
   }
 
-  /** One record of history, and so many rows in each other table. */
+  /** Writes one history record, and {@code rows} rows in every other table. */
   private void fill(int rows) {
     List<Mutation> batch = new ArrayList<>();
     Bytes record = new RecordFormat(Tables.REVISIONS).seal(RECORD, Bytes.utf8("record"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The power is cut at every step of exchanging an engine for one of another backend. */
+/** Cuts the power at every step of a migration to another backend. */
 final class ExchangeCrashTest {
   private static final String OLD = "memory"; // As in FaultyHome.
   private static final String NEW = "other";
@@ -33,7 +33,7 @@ final class ExchangeCrashTest {
 
   @TempDir Path data;
 
-  /** Of the commits without a barrier, either none or all survive. */
+  /** The commits after the last barrier either all survive or are all lost. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void nextStartFindsEitherEngineWhole(boolean kept) throws IOException {

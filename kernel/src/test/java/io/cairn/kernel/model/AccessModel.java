@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
 /** Decides permissions key by key. */
 final class AccessModel {
   /**
-   * A place between any two ends of ranges that tests use: every such range is permitted if all of
-   * these keys in it are.
+   * Sample keys, with one between any two range boundaries that the tests use. A range is permitted
+   * if all sample keys in it are permitted.
    */
   private static final List<Bytes> KEYS = keys();
 
-  /** Reads are refused with an old credential, also if there is no key that it could not read. */
+  /** An empty transaction. A read with an outdated credential is refused even if it touches no
+   * forbidden key. */
   private static final TxnRequest NOTHING = new TxnRequest(List.of(), List.of(), List.of());
 
   final Map<String, Set<String>> users = new TreeMap<>();
@@ -54,7 +55,7 @@ final class AccessModel {
     return keys;
   }
 
-  /** The roles of a user, which is created if it does not exist. */
+  /** Returns the roles of a user, creating the user if necessary. */
   Set<String> rolesOf(String user) {
     return users.computeIfAbsent(user, _ -> new TreeSet<>());
   }
@@ -68,7 +69,7 @@ final class AccessModel {
   /**
    * The reason why a request is refused, or null.
    *
-   * @param keysOf the keys of a lease
+   * @param keysOf returns the keys of a given lease
    */
   @Nullable Reason rejectionFor(
       String user, long credential, Operation operation, LongFunction<List<Bytes>> keysOf) {
@@ -81,8 +82,8 @@ final class AccessModel {
   }
 
   /**
-   * The reason why the keys of a lease may not be read, or written, or null. Administrators may,
-   * also with an old credential.
+   * Returns the reason for refusing access to the keys of a lease, or null. Administrators have
+   * access even with an outdated credential.
    */
   @Nullable Reason rejectionFor(String user, long credential, Kind kind, List<Bytes> keys) {
     if (users.getOrDefault(user, Set.of()).contains("root")) {
@@ -115,7 +116,7 @@ final class AccessModel {
 
   private boolean has(Set<String> held, Permission need) {
     KeyRange wanted = need.range();
-    // A range without keys needs a permission for the first one all the same.
+    // Even an empty range requires permission for its start key.
     Collection<Bytes> keys = new TreeSet<>(List.of(wanted.key()));
     KEYS.stream().filter(wanted::contains).forEach(keys::add);
     return keys.stream().allMatch(key -> has(held, need.kind(), key));

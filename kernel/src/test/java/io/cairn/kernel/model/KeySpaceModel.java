@@ -44,7 +44,7 @@ final class KeySpaceModel {
   long revision = 1;
   long compactRevision = -1;
 
-  // The entry that is being applied.
+  // The key space as modified by the entry that is being applied.
   private TreeMap<Bytes, KeyValue> working = new TreeMap<>();
   private boolean changed;
 
@@ -357,7 +357,7 @@ final class KeySpaceModel {
     };
   }
 
-  // ---- the rule on duplicate keys, literally
+  // ---- a literal implementation of the rule on duplicate keys
 
   private record Touched(Set<Bytes> puts, List<KeyRange> deletes) {}
 

@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random requests of random users, while roles and permissions change and the member crashes,
- * against naive models of access control and of the store. {@code -Dcairn.cases} makes it longer.
+ * Compares the kernel with naive models of access control and the store. Random users send random
+ * requests while roles and permissions change and the member crashes. {@code -Dcairn.cases}
+ * lengthens the test.
  */
 final class RandomAccessTest {
   private static final int CASES = Integer.getInteger("cairn.cases", 4_000);

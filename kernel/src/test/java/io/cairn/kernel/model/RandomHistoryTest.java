@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random histories, with crashes, against the naive model: every response must be the same. */
+/** Runs random histories with crashes. Every response must match that of the naive model. */
 final class RandomHistoryTest {
   private static final int STEPS = 600;
 
@@ -36,7 +36,7 @@ final class RandomHistoryTest {
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
   void everyResponseEqualsTheModels(long seed) {
-    // Tiny bounds: commits of a few operations, split entries, barriers often.
+    // Tiny limits cause small commits, split entries and frequent barriers.
     KernelOptions options = KernelWorld.options(new KernelOptions.Flush(7, 300, 100, 2_000, 1_500));
     RandomRequests random = new RandomRequests(seed);
     try (KernelWorld world = new KernelWorld(options)) {
@@ -97,7 +97,7 @@ final class RandomHistoryTest {
         KeySpaceModel.putsTwice(txn.success()) || KeySpaceModel.putsTwice(txn.failure());
     Object expected = duplicate ? new Reason.DuplicateKey() : model.txn(txn);
     if (readsOnly(txn.success()) && readsOnly(txn.failure())) {
-      // Answered without an entry, from what has been applied by then.
+      // A read-only transaction has no log entry. It sees only what has already been applied.
       settle(world);
       compare(world, world.kernel().kv().txn(Caller.LOCAL, txn), expected);
     } else {
@@ -143,7 +143,7 @@ final class RandomHistoryTest {
     world.crash(durable + random.below(all - durable + 1));
   }
 
-  /** Compares now, or when the batch has been applied. */
+  /** Compares the result with {@code expected}, either now or after the batch has been applied. */
   private void write(KernelWorld world, CompletionStage<?> stage, Object expected) {
     unanswered.add(() -> compare(world, stage, expected));
     if (unanswered.size() > 20) {

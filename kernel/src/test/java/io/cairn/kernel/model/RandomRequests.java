@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Requests on few keys, so that they meet often. */
+/** Generates requests on a small set of keys, so that the requests often overlap. */
 final class RandomRequests {
   private static final RangeRequest.SortOrder[] ORDERS = {
     RangeRequest.SortOrder.NONE, RangeRequest.SortOrder.ASCEND, RangeRequest.SortOrder.DESCEND

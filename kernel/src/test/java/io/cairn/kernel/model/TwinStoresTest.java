@@ -29,14 +29,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Two stores that differ only in values that a user may not read give that user the same responses
- * to all requests.
+ * Two stores differ only in values that a user may not read. That user must get identical responses
+ * from both.
  */
 final class TwinStoresTest {
   private static final int STEPS = Integer.getInteger("cairn.cases", 3_000);
   private static final Caller ANN = NamedCallers.caller("ann");
 
-  /** A store, and the watch stream of the user there. */
+  /** A store and the user's watch stream on it. */
   private record Twin(KernelWorld world, WatchStream watched, String secret) {
     static Twin of(String secret) {
       KernelOptions options =
@@ -109,7 +109,7 @@ final class TwinStoresTest {
     }
   }
 
-  /** A request of the user. */
+  /** Returns a request from the restricted user. */
   private static Function<Twin, CompletionStage<?>> hers(RandomRequests random, long revision) {
     return switch (random.below(14)) {
       case 0, 1, 2 -> {
@@ -156,7 +156,8 @@ final class TwinStoresTest {
     };
   }
 
-  /** A request of another user; the values differ where the first user may not read. */
+  /** Returns a request from another user. Values that the restricted user may not read differ
+   * between the stores. */
   private static Function<Twin, CompletionStage<?>> others(RandomRequests random) {
     if (random.oneIn(4)) {
       long lease = 1L + random.below(4);

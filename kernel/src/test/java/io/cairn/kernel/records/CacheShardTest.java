@@ -32,7 +32,7 @@ final class CacheShardTest {
     supply.close();
   }
 
-  /** The only content that a revision can have. */
+  /** Returns a record whose content is determined by its revision. */
   private static Bytes record(long main, int sub, int lengthMax) {
     SplittableRandom random = new SplittableRandom(main * 31 + sub);
     byte[] record = new byte[random.nextInt(lengthMax)];

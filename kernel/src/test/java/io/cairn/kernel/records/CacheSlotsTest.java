@@ -12,7 +12,7 @@ final class CacheSlotsTest {
 
   private final CacheSlots slots = new CacheSlots(Arena.ofAuto(), SLOTS);
 
-  /** Otherwise a search could circle for ever in a table that has free slots. */
+  /** Otherwise a search could loop forever in a table that has free slots. */
   @Test
   void probingVisitsEverySlot() {
     IntStream visited = IntStream.iterate(77, slots::next).limit(SLOTS);

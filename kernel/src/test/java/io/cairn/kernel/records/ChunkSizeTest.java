@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ChunkSizeTest {
   private static final int REGION = 2 << 20;
 
-  /** Of an array, in the JVM's usual mode. */
+  /** The size of an array header in the JVM's default mode. */
   private static final int HEADER = 16;
 
   @ParameterizedTest

@@ -210,7 +210,7 @@ final class RecentLogTest {
     assertThat(cursor.next()).isFalse();
   }
 
-  /** Watchers would look for it in the engine, which has only its first half. */
+  /** Otherwise watchers would read the revision from the engine, which has only the first half. */
   @Test
   void revisionIsKeptUntilAllOfItIsFlushed() {
     RecentLog log = new RecentLog(1, 0, 4096);
@@ -271,7 +271,8 @@ final class RecentLogTest {
     assertThat(requireNonNull(view.runs(2, 4))).as("the next one uses the rest of it").hasSize(2);
   }
 
-  /** Records and their table grow towards each other, and meet at every possible distance. */
+  /** The records and their table grow towards each other. The test covers every possible size of
+   * the final gap. */
   @Test
   void recordsOfAboutAnArrayDoNotOverwriteTheirTable() {
     for (int length = 150; length < 300; length++) {

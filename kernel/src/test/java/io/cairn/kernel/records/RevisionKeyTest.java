@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The layout is etcd's, of which hashes are computed. */
+/** The key layout must match etcd's, because hashes are computed over it. */
 final class RevisionKeyTest {
 
   @Test

@@ -14,7 +14,7 @@ final class SecondaryCacheTest {
   private static final long IDLE_MILLIS = SecondaryCache.IDLE_NANOS / 1_000_000;
   private static final Bytes RECORD = Bytes.of(new byte[4000]);
 
-  /** 64 MB. */
+  /** The records total 64 MB. */
   private static final int RECORDS = 16_000;
 
   private final VirtualTime time = new VirtualTime();
@@ -27,7 +27,7 @@ final class SecondaryCacheTest {
     cache.close();
   }
 
-  /** Reads the first records as the store does, and returns how many the cache had. */
+  /** Reads the first records as the store does, and returns the number of cache hits. */
   private int read(int records) {
     int hits = 0;
     for (int main = 0; main < records; main++) {

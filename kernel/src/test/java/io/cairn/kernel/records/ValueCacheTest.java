@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class ValueCacheTest {
 
-  /** The only content that a revision can have. */
+  /** Returns a record whose content is determined by its revision. */
   private static Bytes record(long main, int sub, int lengthMax) {
     Random random = new Random(main * 31 + sub);
     byte[] record = new byte[random.nextInt(lengthMax)];

@@ -22,7 +22,7 @@ final class LearnerReadsTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final RangeRequest RANGE = RangeRequest.of(KeyRange.single(KEY));
 
-  /** The member's own reads are always allowed, so this is another caller. */
+  /** An external caller. The member's own reads would always be allowed. */
   private static final Caller CLIENT = new Caller(null, null, false, false, Caller.Call.ENDLESS);
 
   @Test

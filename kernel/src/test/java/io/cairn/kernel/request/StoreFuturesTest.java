@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class StoreFuturesTest {
 
-  /** The stage of the callback would swallow the error. */
+  /** Otherwise the callback's stage would swallow the error. */
   @Test
   void errorInACallbackFailsTheAnswer() {
     CompletableFuture<String> stage = new CompletableFuture<>();

@@ -12,7 +12,8 @@ import io.cairn.virtualtime.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Semantics 1.6, for a member of a cluster of one whose leader may be another one. */
+/** Tests the causes reported for timeouts. The cluster has one member, but a test can report a
+ * different member as leader. */
 final class TimeoutClassifierTest {
   private static final int TIMEOUT_MILLIS = 7000;
 

@@ -20,10 +20,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class BackupHashTest {
-  /** Histories of etcd 3.7.1 with the hashes that it gave; the file explains its lines. */
+  /** Histories and their hashes, recorded from etcd 3.7.1. The file describes its own format. */
   private static final String HASHES = "/io/cairn/kernel/maintenance/etcd-hashes.txt";
 
-  /** Some histories are enough here; a member's own hashes are compared with all. */
+  /** A subset of the histories is enough here. {@code EtcdHashesTest} checks a member's hashes
+   * against all of them. */
   private static final int LINES = 300;
 
   private EtcdBuckets etcd = new EtcdBuckets();
@@ -31,7 +32,7 @@ final class BackupHashTest {
   private long revision = 1;
   private long compacted = -1;
 
-  /** The backups hold everything that was compacted, like those taken during a compaction. */
+  /** The backups still hold all compacted records, like backups taken during a compaction. */
   @Test
   void hashesAreThoseOfEtcd() throws IOException {
     int hashes = 0;
@@ -45,7 +46,8 @@ final class BackupHashTest {
           etcd.meta("scheduledCompactRev", RevisionKey.firstOf(compacted));
         }
         case "hash" -> {
-          // Otherwise it is one that a member remembers from a compaction.
+          // Skip hashes with a different compact revision. The member cached those during a
+          // compaction.
           if (Long.parseLong(words[3]) == compacted) {
             hashes++;
             BackupHash hash = BackupHash.of(etcd.backup(), Long.parseLong(words[1]));

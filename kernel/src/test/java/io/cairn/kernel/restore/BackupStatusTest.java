@@ -19,7 +19,7 @@ final class BackupStatusTest {
             .put("b", 3, 3, 1, 0)
             .tombstone("a", 4)
             .put("b", 5, 3, 2, 0)
-            // What compaction has left of a key that was put before.
+            // Compaction has removed the earlier versions of this key.
             .put("c", 6, 1, 9, 0)
             .put("a", 7, 7, 1, 0)
             .tombstone("b", 8)

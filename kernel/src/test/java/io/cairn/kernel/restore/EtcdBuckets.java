@@ -78,7 +78,7 @@ final class EtcdBuckets {
     return Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
   }
 
-  /** Varint fields, numbered from 1, zeros left out. */
+  /** Encodes varint fields, numbered from 1. Zero values are omitted. */
   static Bytes message(long... fields) {
     byte[] target = new byte[fields.length * 11];
     int end = 0;

@@ -96,7 +96,7 @@ final class RestorationTest {
     assertThat(numbers().revision()).as("of an empty store").isEqualTo(1);
   }
 
-  /** A compaction may have been under way, and may have removed the newest record. */
+  /** A compaction may have been in progress, and may have removed the newest record. */
   @Test
   void unfinishedCompactionIsRestored() throws IOException {
     EtcdBuckets etcd =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When a state is reported to grow too fast for its sender. */
+/** Tests the detection of a store that grows too fast for a snapshot transfer to finish. */
 final class ConvergenceMonitorTest {
   private static final int PART = 100;
 
@@ -33,7 +33,7 @@ final class ConvergenceMonitorTest {
     assertThat(isLostWithWritesPerPart(10)).isTrue();
   }
 
-  /** A round and a half is the most that is sent before that is known. */
+  /** The monitor detects this after at most one and a half rounds have been sent. */
   @Test
   void doesNotConvergeWhenSecondRoundExceedsHalfOfFirst() {
     convergenceMonitor.begin(revision);
@@ -58,8 +58,8 @@ final class ConvergenceMonitorTest {
   }
 
   /**
-   * Sends ten revisions in each part until everything has been sent, or far more than there was at
-   * first.
+   * Sends ten revisions per part. Stops when everything is sent, or when the amount sent far
+   * exceeds the initial size.
    */
   private boolean isLostWithWritesPerPart(int writes) {
     convergenceMonitor.begin(revision);

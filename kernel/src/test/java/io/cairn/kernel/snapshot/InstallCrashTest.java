@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The power fails at every step of receiving and installing a state. */
+/** The power fails at every step of receiving and installing a snapshot. */
 final class InstallCrashTest {
   private static final int PART_BYTES = 1500;
 
@@ -33,11 +33,11 @@ final class InstallCrashTest {
   private final TestMember leader =
       TestMember.leader(new VirtualTime(), new CrashingEngine(), new MemoryEngines());
 
-  /** The receiving member, through its restarts. */
+  /** The receiving member. This object persists across the member's restarts. */
   private final class Receiver {
     final FaultyHome home;
 
-    /** The state that the log has recorded as installed; durable at once. */
+    /** The snapshot index that the log has recorded as installed. It is durable immediately. */
     long recorded;
 
     TestMember life;
@@ -52,7 +52,7 @@ final class InstallCrashTest {
       return TestMember.follower(new VirtualTime(), engines.open(), engines);
     }
 
-    /** One transfer, driven as by a consensus engine. */
+    /** Runs one transfer as a consensus engine would. */
     void receive() {
       try (SnapshotSink sink = life.machine().receiveSnapshot();
           SnapshotSource source = leader.transfers().send(sink.resumeFrom(), PART_BYTES)) {
@@ -108,7 +108,7 @@ final class InstallCrashTest {
       receiver.restart(engine ->
           engine.durableCommits() + kept.nextInt(engine.commits() - engine.durableCommits() + 1));
 
-      // The log holds nothing up to the recorded point, so the state must be there.
+      // The log has no entries up to the recorded index, so the snapshot must be installed.
       long applied = receiver.life.machine().appliedPoint().index();
       assertThat(applied).as("after %d steps", steps).isGreaterThanOrEqualTo(receiver.recorded);
       if (receiver.recorded == 0) {

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Readers on real threads while states are installed one after the other. */
+/** Runs readers on real threads while snapshots are installed one after another. */
 final class InstallStressTest {
   private static final int INSTALLS = 40;
   private static final int READERS = 3;
@@ -109,7 +109,8 @@ final class InstallStressTest {
     leader.done(leader.kernel.kv().txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of())));
   }
 
-  /** Reads the newest revision, or the one before the last one read; returns which it was. */
+  /** Reads either the newest revision or the revision before {@code seen}. Returns the revision
+   * that was read. */
   private static long read(TestMember follower, boolean old, long seen) {
     long at = old && seen > 2 ? seen - 1 : 0;
     RangeResult result;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Operations in progress at a member while its state is replaced. */
+/** Tests operations that are in progress while a member installs a snapshot. */
 final class InstallTest {
   private static final int KEYS = 300;
 
@@ -216,7 +216,7 @@ final class InstallTest {
     }
     leader.compact(leader.revision(), false);
     follower.following().follow(leader.leading().log(), Long.MAX_VALUE);
-    // One piece; the next one waits for its pause to end.
+    // This runs one step. The next step waits until a pause has elapsed.
     follower.time.run();
     writeHundred("bulk-", 0);
     leader.settle();

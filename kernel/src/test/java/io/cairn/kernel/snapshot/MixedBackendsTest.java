@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Members on different backends exchange states, and one of them starts again. */
+/** Members on different backends exchange snapshots, and one member restarts. */
 final class MixedBackendsTest {
   private static final int PART_BYTES = 4000;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What an incoming state transfer leaves when it ends early. */
+/** Tests what remains after an incoming snapshot transfer is interrupted. */
 final class NextEngineTest {
   private static final int PART_BYTES = 400;
 

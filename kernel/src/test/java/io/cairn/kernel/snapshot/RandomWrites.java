@@ -28,7 +28,7 @@ public final class RandomWrites {
     this.random = new Random(seed);
   }
 
-  /** True once in {@code n} times. */
+  /** Returns true with a probability of 1 in {@code n}. */
   public boolean oneIn(int n) {
     return random.nextInt(n) == 0;
   }
@@ -88,7 +88,8 @@ public final class RandomWrites {
     return leases > 0 && oneIn(3) ? 1 + (leases > 1 ? random.nextInt((int) leases) : 0) : 0;
   }
 
-  /** Several changes of one revision, sometimes more than one commit of the engine takes. */
+  /** Writes several changes in one revision. Sometimes they exceed the size of one engine commit.
+   */
   private void txn(TestMember leader) {
     List<Operation> puts = new ArrayList<>();
     int count = 1 + random.nextInt(12);
@@ -100,11 +101,12 @@ public final class RandomWrites {
     leader.done(leader.kernel.kv().txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of())));
   }
 
-  /** Any member may raise one; the test only needs rows in the registry. */
+  /** Raises and clears an alarm for an arbitrary member. The test only needs changes to the
+   * registry's rows. */
   private void alarm(TestMember leader) {
     Alarm alarm = new Alarm(1 + random.nextInt(5), Alarm.Kind.NOSPACE);
     commit(leader, new Command.AlarmCommand(Alarm.Action.ACTIVATE, alarm));
-    // Cleared, because nothing could be written any more. Alarms of other members stay.
+    // Clear the alarm, because it would block further writes. Alarms of other members stay.
     commit(leader, new Command.AlarmCommand(Alarm.Action.DEACTIVATE, alarm));
   }
 

@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** State transfers that fail: what the receiver refuses, and what it keeps. */
+/** Tests failed snapshot transfers: what the receiver refuses, and what it keeps. */
 final class RefusedStateTest {
   private final TransferPair pair = new TransferPair();
   private final TestMember leader = pair.leader;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** State transfers while both members continue to work. */
+/** Tests snapshot transfers while both members continue to work. */
 final class StateTransferTest {
   private final TransferPair pair = new TransferPair();
   private final TestMember leader = pair.leader;
@@ -54,7 +54,8 @@ final class StateTransferTest {
     random.run(leader, 200);
     leader.settle();
 
-    // One more part each time, with writes and compactions in between; the last attempt completes.
+    // Each attempt sends one more part, until the transfer completes. Writes and compactions run
+    // between attempts.
     boolean complete = false;
     for (int parts = 1; !complete; parts++) {
       SnapshotSink sink = follower.machine().receiveSnapshot();
@@ -145,7 +146,7 @@ final class StateTransferTest {
       leader.put("alive-" + i, "x".repeat(50), 0);
     }
     leader.settle();
-    // None of its lanes runs, so it commits only when memory is full, and frees nothing.
+    // None of this member's lanes runs, so it commits only when memory is full, and frees nothing.
     TestMember second = pair.other(7);
     second.following().follow(leader.leading().log(), Long.MAX_VALUE);
     SnapshotSink sink = follower.machine().receiveSnapshot();
@@ -189,7 +190,8 @@ final class StateTransferTest {
     sink.accept(Objects.requireNonNull(source.next()));
     sink.accept(Objects.requireNonNull(source.next()));
 
-    // The compact revision was there when the stream began, but the records were not freed.
+    // The compact revision was already set when the stream began, but the records had not been
+    // freed yet.
     second.settle();
     TransferPair.receive(sink, source, Integer.MAX_VALUE);
     source.close();

@@ -42,7 +42,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** One run of a member that leads alone, or follows entries from the test, in virtual time. */
+/** One run of a member in virtual time. The member is either a sole leader or a follower to which
+ * the test supplies entries. */
 public final class TestMember implements AutoCloseable {
   public static final long LEADER = 5;
   public static final long FOLLOWER = 6;
@@ -198,7 +199,7 @@ public final class TestMember implements AutoCloseable {
     return kernel.transfers();
   }
 
-  /** Receives the state of {@code sender} and installs it. */
+  /** Receives a snapshot from {@code sender} and installs it. */
   public AppliedPoint receiveFrom(TestMember sender) {
     try (SnapshotSink sink = machine().receiveSnapshot();
         SnapshotSource source = sender.transfers().send(sink.resumeFrom())) {
@@ -286,7 +287,7 @@ public final class TestMember implements AutoCloseable {
     }
   }
 
-  /** Ends this run as a power failure does, but frees its memory. */
+  /** Terminates this run as a power failure would, but frees the run's memory. */
   public void kill() {
     consensus.stop();
     life.alive = false;
@@ -300,7 +301,7 @@ public final class TestMember implements AutoCloseable {
     kernel.close();
   }
 
-  /** The remaining tasks of a run are dropped with it. */
+  /** A scheduler for one run. Pending tasks are dropped when the run terminates. */
   private static final class Life implements Scheduler {
     private final Scheduler lanes;
     private volatile boolean alive = true;

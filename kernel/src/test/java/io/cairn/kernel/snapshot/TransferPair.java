@@ -19,7 +19,7 @@ import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A leader that sends its state, and the follower that receives it. */
+/** A leader that sends a snapshot, and the follower that receives it. */
 final class TransferPair implements AutoCloseable {
   static final int PART_BYTES = 400;
 
@@ -41,7 +41,7 @@ final class TransferPair implements AutoCloseable {
     follower.close();
   }
 
-  /** A further follower, which can send its state too. */
+  /** Creates another follower, which can also send snapshots. */
   TestMember other(long id) {
     TestMember member =
         TestMember.follower(new VirtualTime(), id, new CrashingEngine(), new MemoryEngines());
@@ -49,7 +49,7 @@ final class TransferPair implements AutoCloseable {
     return member;
   }
 
-  /** Sends the whole state to the follower, while the leader writes between the parts. */
+  /** Sends a snapshot to the follower, while the leader writes between the parts. */
   AppliedPoint transfer(TestMember sender, RandomWrites random) {
     SnapshotSink sink = follower.machine().receiveSnapshot();
     try (SnapshotSource source = sender.transfers().send(sink.resumeFrom(), PART_BYTES)) {
@@ -95,12 +95,12 @@ final class TransferPair implements AutoCloseable {
     assertThat(follower.kernel.published().state().appliedIndex())
         .isEqualTo(leader.kernel.published().state().appliedIndex());
     assertThat(leases(follower)).isEqualTo(leases(leader));
-    // All tables, physical compaction done on both.
+    // Compare the hash of all tables. Both members have finished physical compaction.
     assertThat(follower.done(follower.kernel.maintenance().hash(Caller.LOCAL)).hash())
         .isEqualTo(leader.done(leader.kernel.maintenance().hash(Caller.LOCAL)).hash());
   }
 
-  /** Ids, times and keys. */
+  /** Returns the ID, TTL and keys of each lease. */
   private static List<String> leases(TestMember member) {
     AttachedKeys attached = AttachedKeys.published(member.kernel.published());
     return member.kernel.leases().listLeases().stream()
@@ -112,7 +112,7 @@ final class TransferPair implements AutoCloseable {
         .toList();
   }
 
-  /** How many records of the key history an engine has. */
+  /** Returns the number of history records in an engine. */
   static int records(StorageEngine engine) {
     int count = 0;
     try (StorageView view = engine.view();

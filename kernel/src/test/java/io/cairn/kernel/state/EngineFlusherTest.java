@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The commits that reach the engine, and their times, observed on a whole member. */
+/** Tests which commits reach the engine, and when, on a whole member. */
 final class EngineFlusherTest {
   @Test
   void commitsWaitForTheirDelay() {
@@ -59,14 +59,14 @@ final class EngineFlusherTest {
   @Test
   void applyLaneCommitsWhenTooMuchIsUnflushed() {
     try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
-      // No lane runs, so the commit must come from applying.
+      // No lane runs, so the commit must be made while entries are applied.
       put(world, 100, 100);
 
       assertThat(records(world)).isGreaterThan(50);
     }
   }
 
-  /** They leave no records, but take memory until the engine has them. */
+  /** Leases create no history records, but they take memory until they are flushed. */
   @Test
   void applyLaneCommitsWhenTooManyLeasesAreUnflushed() {
     try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
@@ -85,7 +85,7 @@ final class EngineFlusherTest {
     try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
       put(world, 400, 100);
 
-      // The flush lane has no reason to run, so the commits must come from applying.
+      // The flush lane has no reason to run, so the commits must be made while entries are applied.
       int before = records(world);
       var _ = world.kernel().kv().txn(Caller.LOCAL, keepingValues(100));
       int afterPuts = records(world);
@@ -148,7 +148,7 @@ final class EngineFlusherTest {
     }
   }
 
-  /** Whatever part of the entries the engine holds, the log gives the rest. */
+  /** However much of an entry reached the engine, log replay restores the rest. */
   @Test
   void entriesThatWereCommittedInPartAreReplayedAfterEachCrash() {
     for (int lost = 0; ; lost++) {
@@ -183,7 +183,7 @@ final class EngineFlusherTest {
     }
   }
 
-  /** The parts have left memory, and are not published yet. */
+  /** The transaction's earlier records have been evicted from memory, but are not published yet. */
   @Test
   void transactionReadsItsOwnRecordsFromTheEngine() {
     try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
@@ -310,7 +310,8 @@ final class EngineFlusherTest {
     }
   }
 
-  /** Small in the log, and as large as the values elsewhere. */
+  /** Returns a transaction that keeps existing values. Its log entry is small, but its records
+   * contain the full values. */
   private static TxnRequest keepingValues(int count) {
     List<Operation> puts = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -16,7 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An engine in memory that can lose its newest commits, as others do when the power fails (S4). */
+/** An in-memory engine that can lose its newest commits, as a disk engine does in a power failure
+ * (S4). */
 public final class CrashingEngine implements ForwardingEngine {
   private final StorageEngine engine;
   private final List<List<Mutation>> commits = new ArrayList<>();

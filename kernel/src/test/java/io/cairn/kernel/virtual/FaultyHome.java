@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
- * A data directory whose power can fail before and after every change of a file and every commit
- * and barrier of an engine. No operation has an effect afterwards.
+ * A data directory that simulates power failures. The power can fail before or after any file
+ * change, commit or barrier. Later operations have no effect.
  */
 public final class FaultyHome {
   /** The power has failed. */
@@ -34,7 +34,7 @@ public final class FaultyHome {
 
   private final Path root;
   private final LongSupplier recorded;
-  // The durable engines, by folder.
+  // The durable engines, by directory.
   private final Map<String, CrashingEngine> engines = new TreeMap<>();
   private long stepsLeft = Long.MAX_VALUE;
   private boolean cut;
@@ -46,7 +46,7 @@ public final class FaultyHome {
     new MemberDirectory(FileDisk.withoutSync(root), "data").create("memory", 1, 2, 3);
   }
 
-  /** Makes the power fail after so many steps. */
+  /** Makes the power fail after this many steps. */
   public void cutAfter(long steps) {
     stepsLeft = steps;
   }
@@ -74,7 +74,7 @@ public final class FaultyHome {
     return new EngineDirectories(new FaultyDisk(), FaultyEngine::new, recorded);
   }
 
-  /** The medium for files. */
+  /** Returns the disk that holds the files. */
   public Disk disk() {
     return new FaultyDisk();
   }
@@ -84,12 +84,12 @@ public final class FaultyHome {
     return new FaultyEngine(folder);
   }
 
-  /** The names in the member's folder. */
+  /** The names in the member's directory. */
   public List<String> names() throws IOException {
     return FileDisk.withoutSync(root).list(MemberDirectory.MEMBER);
   }
 
-  /** The engine of a folder, until the folder is removed. */
+  /** Returns the engine of a directory. The engine exists until the directory is removed. */
   private CrashingEngine engine(String folder) {
     return engines.computeIfAbsent(folder, name -> new CrashingEngine());
   }
@@ -131,7 +131,7 @@ public final class FaultyHome {
     void make() throws IOException;
   }
 
-  /** Moving the folder of an engine moves its content. */
+  /** Moving the directory of an engine moves its content. */
   private final class FaultyDisk implements Disk {
     private final Disk disk = FileDisk.withoutSync(root);
 

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consensus of a single member without a disk: every proposal is committed at once and applied
- * on the proposer's thread, or, while {@link #hold} is on, as one batch when the test says so. Its
- * log can be passed to the next run of the member.
+ * A diskless, single-member consensus. Every proposal is committed immediately and applied on the
+ * proposer's thread. While {@link #hold} is on, entries are held and later applied as one batch.
+ * The log can be passed to the member's next run.
  */
 public final class InlineConsensus implements Consensus {
   /** An entry that a run has committed. */
@@ -44,19 +44,19 @@ public final class InlineConsensus implements Consensus {
   private @Nullable DropReason droppingChanges;
   private @Nullable StateMachine machine;
 
-  /** Continues the log of an earlier run, empty for the first. */
+  /** Continues the log of an earlier run. For the first run, {@code log} is empty. */
   public InlineConsensus(long memberId, List<Entry> log) {
     this.memberId = memberId;
     this.log.addAll(log);
     this.term = log.isEmpty() ? 1 : log.getLast().term() + 1;
   }
 
-  /** Everything committed. */
+  /** Returns all committed entries. */
   public synchronized List<Entry> log() {
     return List.copyOf(log);
   }
 
-  /** Keeps committed entries from being applied until it is turned off. */
+  /** Pauses or resumes the application of committed entries. */
   public synchronized void hold(boolean on) {
     hold = on;
     if (!on) {
@@ -64,17 +64,17 @@ public final class InlineConsensus implements Consensus {
     }
   }
 
-  /** Drops every proposal from now on, null for none. */
+  /** Drops all further proposals with {@code reason}. Null stops the dropping. */
   public synchronized void drop(@Nullable DropReason reason) {
     dropping = reason;
   }
 
-  /** Drops every change of the members from now on, null for none. */
+  /** Drops all further membership changes with {@code reason}. Null stops the dropping. */
   public synchronized void dropChanges(@Nullable DropReason reason) {
     droppingChanges = reason;
   }
 
-  /** Reports that no member leads, or this one again. */
+  /** Reports this member as the leader if {@code self} is true, and no leader otherwise. */
   public synchronized void leads(boolean self) {
     machine()
         .leadership(self ? new Leadership(term, memberId, true) : new Leadership(term, 0, false));

@@ -34,16 +34,16 @@ public final class KernelWorld implements AutoCloseable {
   /** The member's id. */
   public static final long MEMBER = 5;
 
-  /** Everything logged, by message. */
+  /** All logged messages. */
   public final List<String> logged = new ArrayList<>();
 
   /** The clock of the member. */
   public final VirtualTime time = new VirtualTime();
 
-  /** The network of members that it can reach. */
+  /** The network of peers that the member can reach. */
   public final LocalNetwork peers = new LocalNetwork();
 
-  /** Its own end of the network. */
+  /** The member's own network endpoint. */
   public final LocalNetwork.Endpoint network = peers.join(MEMBER, "http://127.0.0.1:2380");
 
   /** Access control and authentication; created for each run. */
@@ -66,24 +66,24 @@ public final class KernelWorld implements AutoCloseable {
   private VirtualTime.Life life = time.newLife();
   private Kernel kernel;
 
-  /** With default options. */
+  /** Creates a member with default options. */
   public KernelWorld() {
     this(options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)));
   }
 
-  /** With options. */
+  /** Creates a member with the given options. */
   public KernelWorld(KernelOptions options) {
     this(options, Guard.OPEN);
   }
 
-  /** With options and access control. */
+  /** Creates a member with the given options and access control. */
   public KernelWorld(KernelOptions options, Supplier<Guard> guards) {
     this.options = options;
     this.guards = guards;
     this.kernel = open();
   }
 
-  /** Small caches, everything on one thread. */
+  /** Returns options for small caches and single-threaded execution. */
   public static KernelOptions options(KernelOptions.Flush flush) {
     return new KernelOptions(
         CLUSTER,
@@ -107,12 +107,12 @@ public final class KernelWorld implements AutoCloseable {
     return kernel;
   }
 
-  /** Its consensus. */
+  /** The consensus of the current run. */
   public InlineConsensus consensus() {
     return consensus;
   }
 
-  /** Its engine. */
+  /** The engine of the current run. */
   public CrashingEngine engine() {
     return engine;
   }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network within the process: requests reach the member that listens at a peer URL, at once and
- * on the sender's thread.
+ * An in-process network. A request is delivered immediately, on the sender's thread, to the member
+ * that listens at the peer URL.
  */
 public final class LocalNetwork {
   private static final PeerNetwork.Responder SILENT =
@@ -34,12 +34,12 @@ public final class LocalNetwork {
     listening.remove(url);
   }
 
-  /** One member's end. */
+  /** One member's network endpoint. */
   public final class Endpoint implements PeerNetwork {
-    /** The peer URLs that this end has been given, by member. */
+    /** The peer URLs that this endpoint has been given, by member. */
     public final Map<Long, List<String>> reached = new TreeMap<>();
 
-    /** The members that this end was told to remove. */
+    /** The members that this endpoint was told to remove. */
     public final List<Long> forgotten = new ArrayList<>();
 
     /** The reported age of connections, by member. */

@@ -13,14 +13,14 @@ public final class MemoryEngines implements EngineHome {
   /** The operations so far, in order. */
   public final List<String> happened = new ArrayList<>();
 
-  /** The free space of the disk that there would be. */
+  /** The simulated free disk space. */
   public long free = Long.MAX_VALUE;
 
   private boolean damaged;
   private @Nullable CrashingEngine next;
   private @Nullable CrashingEngine installed;
 
-  /** The engine of the state that was installed last. */
+  /** The engine of the snapshot that was installed last. */
   public CrashingEngine installed() {
     if (installed == null) {
       throw new IllegalStateException("no state has been installed");
@@ -29,7 +29,8 @@ public final class MemoryEngines implements EngineHome {
   }
 
   /**
-   * Makes the next engine fail at its next commit; after opening it again, its content is intact.
+   * Makes the engine that receives a snapshot fail at its next commit. Its content is intact when
+   * it is reopened.
    */
   public void failNext() {
     if (next != null) {
@@ -37,7 +38,7 @@ public final class MemoryEngines implements EngineHome {
     }
   }
 
-  /** Makes the next engine unreadable until it is discarded. */
+  /** Makes the engine that receives a snapshot unreadable until it is discarded. */
   public void damageNext() {
     damaged = true;
   }

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Accepts every caller: the token is the name of a user, and optionally the revision of access
- * control with which it was issued, as in {@code ann@7}. The hash of a password is the reversed
+ * Accepts every caller. A token is a user name, optionally followed by the access control revision
+ * at which the token was issued, as in {@code ann@7}. The hash of a password is the reversed
  * password.
  */
 public final class NamedCallers implements LoginAuthenticator {
@@ -30,7 +30,7 @@ public final class NamedCallers implements LoginAuthenticator {
 
         @Override
         public void clear() {
-          // Names stay.
+          // Names stay valid.
         }
       };
 
@@ -44,7 +44,7 @@ public final class NamedCallers implements LoginAuthenticator {
     return new KernelWorld.Guard(new RbacAccess(NO_TOKENS, bytesMax), new NamedCallers());
   }
 
-  /** The caller with that token; without one if it is empty. */
+  /** Returns a caller with this token. An empty string means no token. */
   public static Caller caller(String token) {
     return new Caller(token.isEmpty() ? null : token, null, false, false, Caller.Call.ENDLESS);
   }

@@ -12,6 +12,6 @@ public final class NoLog implements EventLog {
 
   @Override
   public void log(Level level, String message, Field... fields) {
-    // Not wanted.
+    // The message is discarded.
   }
 }

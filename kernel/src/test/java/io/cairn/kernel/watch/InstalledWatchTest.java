@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Watchers of a member whose state is replaced by a later one of another member. */
+/** Tests the watchers of a member that installs a snapshot. */
 final class InstalledWatchTest {
   private final TestMember leader =
       TestMember.leader(new VirtualTime(), new CrashingEngine(), new MemoryEngines());
@@ -154,8 +154,8 @@ final class InstalledWatchTest {
   }
 
   /**
-   * The events that the watchers of a stream received, each in one line, independent of how they
-   * were split into responses.
+   * The events that the watchers of a stream received, one line per watcher. The lines do not
+   * depend on how events were split into responses.
    */
   private static final class ReceivedLines {
     private final TestMember member;

@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Watchers of revisions that are so large that a part leaves memory before they are published. */
+/** Tests watchers of very large revisions, which are partly evicted from memory before they are
+ * published. */
 final class LargeRevisionWatchTest {
   private static final int KEYS = 30;
   private static final int VALUE_BYTES = 200_000;
@@ -83,7 +84,7 @@ final class LargeRevisionWatchTest {
         world.kernel().kv().put(Caller.LOCAL, PutRequest.of(key, Bytes.of(new byte[valueBytes])));
   }
 
-  /** The events that each watcher is sent, in one line, however they are divided. */
+  /** Returns each watcher's events as one line, regardless of message boundaries. */
   private static Map<Long, String> take(KernelWorld world, WatchStream stream) {
     Map<Long, String> events = new TreeMap<>();
     for (int dry = 0; dry < 3; ) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Watchers that are behind share what is read for them, if they want the same events. */
+/** Lagging watchers that need the same events share their catch-up reads. */
 final class SharedCatchUpTest {
   private static final int FRAGMENT_BYTES = 100_000;
   private static final int REVISIONS = 6000;
@@ -114,7 +114,7 @@ final class SharedCatchUpTest {
     return lines.stream().map(line -> line.replaceFirst("^.* events ", "")).collect(joining(" "));
   }
 
-  /** The messages with events for each request, which has a stream of its own. */
+  /** Opens a separate stream for each request, and returns the event messages of each stream. */
   private List<List<String>> catchUp(List<WatchRequest> requests) {
     List<WatchClient> clients = new ArrayList<>();
     List<List<String>> received = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Watchers that are behind: their events are read from the engine, within bounds. */
+/** Tests lagging watchers, whose events are read from the engine within limits. */
 final class WatchCatchUpTest {
   private static final long TAKEN_WITHIN_MICROS = CatchUp.TAKEN_WITHIN_NANOS / 1000;
 
@@ -132,7 +132,8 @@ final class WatchCatchUpTest {
     assertThat(client.takeAll()).containsExactly(last + " #1 events b=2@" + last);
   }
 
-  /** A client that has part of a message gets the rest, as long as there is one. */
+  /** A client that has received part of a message gets the rest, as long as the events still exist.
+   */
   @Test
   void messageIsReadAgainAfterCompactionUnlessItsEventsAreGone() {
     world.putNow("b", "1");
@@ -237,7 +238,8 @@ final class WatchCatchUpTest {
     int before = world.engineReads;
     List<String> lines = new ArrayList<>();
     while (lines.size() < clients.size()) {
-      // Reads as much as there is room for, a quarter of the total; then every stream takes.
+      // The lane reads as much as fits in memory, a quarter of the total. Then every stream takes
+      // its messages.
       world.time.run();
       clients.forEach(reader -> lines.addAll(reader.takeAll()));
     }
@@ -259,7 +261,8 @@ final class WatchCatchUpTest {
     another.stream.create(everything(2));
     another.takeAll();
 
-    // The lane reads for both, which is more than may be held; then both take their results.
+    // The lane reads for both streams, which exceeds the memory limit. Then both streams take their
+    // results.
     world.time.passMicros(TAKEN_WITHIN_MICROS);
     List<String> lines = new ArrayList<>();
     while (client.isAwake() || another.isAwake()) {
@@ -272,7 +275,8 @@ final class WatchCatchUpTest {
     assertThat(lines).anyMatch(line -> line.contains("~filler=1200000 bytes@6"));
   }
 
-  /** The cluster may need the member for its majority, and another member has the record. */
+  /** The member keeps running, because the cluster may need it for a quorum. Another member can
+   * serve the record. */
   @Test
   void damagedRecordEndsOnlyTheStreamThatNeedsIt() {
     world.putNow("a", "1");

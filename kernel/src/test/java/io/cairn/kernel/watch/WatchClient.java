@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one stream that asks for messages only when a transport would: after a wake-up, until
- * there are none.
+ * A client of one stream. Like a transport, it polls only after a wake-up and continues until no
+ * messages remain.
  */
 final class WatchClient {
   final WatchStream stream;
@@ -108,7 +108,7 @@ final class WatchClient {
     if (!awake) {
       return null;
     }
-    // Cleared first: a wake-up during the call must not be lost.
+    // Clear the flag first, so that a wake-up during the call is not lost.
     awake = false;
     WatchMessage message = stream.next();
     if (message != null) {
@@ -129,7 +129,7 @@ final class WatchClient {
     return all;
   }
 
-  /** A message as one line; its revision first. */
+  /** Formats a message as one line that starts with the revision. */
   static String text(WatchMessage message) {
     String head = message.header().revision() + " #" + message.watchId() + " ";
     return switch (message) {

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What events hold, and how they are divided among messages; each expected line is one message. */
+/** Tests the content of events and how they are divided among messages; each expected line is one
+ * message. */
 final class WatchEventsTest {
   private final WatchWorld world = new WatchWorld(Integer.MAX_VALUE);
   private final WatchClient client = world.client();

@@ -24,13 +24,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random histories, watched by fast and slow clients: each watcher receives exactly the events that
- * follow from the plain list, whatever is in memory and whatever is compacted meanwhile.
+ * Fast and slow clients watch random histories. Each watcher must receive exactly the events that a
+ * plain event list predicts, regardless of eviction and concurrent compaction.
  */
 final class WatchHistoryTest {
   private static final String[] KEYS = {"a", "ab", "abc", "b", "ba", "c", "d", "\0", "zz"};
 
-  /** So rare that their revisions are found through the key index. */
+  /** These keys change so rarely that their revisions are found through the key index. */
   private static final String[] RARE_KEYS = {"bb", "k"};
 
   private static final String[] ENDS = {"", "", "", "\0", "b", "c", "zz", "abd"};
@@ -182,8 +182,8 @@ final class WatchHistoryTest {
     }
 
     /**
-     * The next message, which must follow from the ones before it on the stream; null if there is
-     * none.
+     * Returns the next message, or null if there is none. Checks that the message is consistent
+     * with the stream's earlier messages.
      */
     private @Nullable WatchMessage receive() {
       WatchMessage message = client.take();
@@ -333,7 +333,8 @@ final class WatchHistoryTest {
     assertThat(world.watch.stats()).isEqualTo(new WatchStats(0, 0, 0, 0, 0));
   }
 
-  /** Reads for a client wait until those for slow clients have been evicted, one by one. */
+  /** Advances time until all reads are done. A client's read may wait while the results for slow
+   * clients are evicted one by one. */
   private static void passUntilRead(WatchWorld world) {
     world.time.passMicros(CLIENTS * CatchUp.TAKEN_WITHIN_NANOS / 1000);
   }
@@ -349,7 +350,7 @@ final class WatchHistoryTest {
     if (!watching.expectations.isEmpty()) {
       List<Long> ids = List.copyOf(watching.expectations.keySet());
       long id = ids.get(random.nextInt(ids.size()));
-      // Events in progress are still sent; after the response there are none.
+      // Events in flight are still sent, but none may follow the cancel response.
       watching.client.stream.cancel(id);
       while (watching.expectations.containsKey(id)) {
         WatchMessage message = watching.receive();
@@ -412,7 +413,8 @@ final class WatchHistoryTest {
     return RARE_KEYS[random.nextInt(RARE_KEYS.length)];
   }
 
-  /** One revision, which changes a key once at most: other transactions are refused. */
+  /** Writes one revision that changes each key at most once, as the store requires of transactions.
+   */
   private static void change(SplittableRandom random, WatchWorld world) {
     world.revision();
     int changes = random.nextInt(5) == 0 ? 1 + random.nextInt(12) : 1;

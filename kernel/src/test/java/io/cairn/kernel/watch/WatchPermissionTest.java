@@ -17,7 +17,7 @@ import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
 import org.junit.jupiter.api.Test;
 
-/** Who may watch while users and roles change. */
+/** Tests who may watch while users and roles change. */
 final class WatchPermissionTest {
   @Test
   void watcherIsCreatedThoughUsersChangeWhileItsCallerIsIdentified() {

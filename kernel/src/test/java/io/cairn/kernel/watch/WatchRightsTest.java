@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Running watchers end when the right to read is taken away. */
+/** Active watchers are cancelled when their read permission is revoked. */
 final class WatchRightsTest {
   private final KernelWorld world =
       new KernelWorld(
@@ -44,7 +44,8 @@ final class WatchRightsTest {
       return this;
     }
 
-    /** The kinds of the messages without their headers; at last the reason if the stream ends. */
+    /** Returns the kinds of the messages, without headers. If the stream has closed, the last
+     * element is the reason. */
     List<String> heard() {
       world.time.run();
       List<String> heard = new ArrayList<>();
@@ -180,7 +181,7 @@ final class WatchRightsTest {
     assertThat(ann.heard()).containsExactly("#0 events a1=1");
   }
 
-  /** It stands for the smallest key. */
+  /** The empty key stands for the smallest key. */
   @Test
   void emptyKeyNeedsPermissionForTheSmallestOne() {
     change(new AuthRequest.RoleAdd("all"));

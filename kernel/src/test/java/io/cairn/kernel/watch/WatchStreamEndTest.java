@@ -14,7 +14,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import org.junit.jupiter.api.Test;
 
-/** What ends a watch stream, and what is left of it. */
+/** Tests what closes a watch stream, and what state remains afterwards. */
 final class WatchStreamEndTest {
   private final WatchWorld world = new WatchWorld(Integer.MAX_VALUE);
   private final WatchClient client = world.client();

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same watches on real threads: one that publishes, a lane per stream, and the lanes of the
+ * Tests watches on real threads: a publisher thread, a lane per stream, and the lanes of the
  * watch service. A lost wake-up shows as a stream that never reaches the end.
  */
 final class WatchStressTest {
@@ -43,7 +43,7 @@ final class WatchStressTest {
     private final AtomicBoolean woken = new AtomicBoolean();
     private final List<Long> received = new ArrayList<>();
 
-    /** Whether both changes of that revision have been received. */
+    /** For each watcher, whether both changes of its latest revision have been received. */
     private final List<Boolean> twice = new ArrayList<>();
 
     private final List<KeyRange> ranges = new ArrayList<>();
@@ -184,7 +184,7 @@ final class WatchStressTest {
     }
   }
 
-  /** Only the past can be compacted, also in the moment in which a watcher is created. */
+  /** Compaction affects only past revisions, even if it races with the creation of a watcher. */
   @Test
   void compactionDoesNotCancelWatcherThatBeginsNow() throws Exception {
     WatchWorld world = new WatchWorld(Integer.MAX_VALUE);

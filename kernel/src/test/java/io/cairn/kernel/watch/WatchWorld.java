@@ -48,8 +48,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a store that watches need: a real recent log, key index and engine, and a plain list
- * of all events, from which the expected events of each watcher follow.
+ * The parts of a store that watches need: a real recent log, key index and engine. A plain list of
+ * all events determines what each watcher should receive.
  */
 final class WatchWorld implements FlushedEngine, PreviousRecords {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
@@ -77,7 +77,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   /** How often history was read from the engine. */
   int engineReads;
 
-  /** How many records were visited there. */
+  /** How many records were visited in the engine. */
   int recordsRead;
 
   /** The damage that was reported. */
@@ -89,7 +89,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   private final StorageEngine engine =
       new MemoryBackend().open(new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of(".")));
   private final Map<Bytes, KeyValue> alive = new TreeMap<>();
-  // For each key the key-value as of each revision that changed it; absent ones are null.
+  // The key-value of each key at every revision that changed the key. Null marks a deletion.
   private final Map<Bytes, TreeMap<Long, @Nullable Bytes>> versions = new HashMap<>();
   private final List<Mutation> unflushed = new ArrayList<>();
 
@@ -142,7 +142,8 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     return new WatchClient(this, Caller.LOCAL);
   }
 
-  // Changes: any number within a revision, any number of revisions until they are published.
+  // Changes. A revision can hold any number of changes, and several revisions can be published
+  // together.
 
   /** Begins a revision. */
   WatchWorld revision() {
@@ -151,7 +152,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     return this;
   }
 
-  /** Puts in the present revision. */
+  /** Puts a key in the current revision. */
   WatchWorld put(String key, String value) {
     Bytes name = Bytes.utf8(key);
     KeyValue before = alive.get(name);
@@ -174,7 +175,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     return this;
   }
 
-  /** Deletes an existing key in the present revision. */
+  /** Deletes an existing key in the current revision. */
   WatchWorld delete(String key) {
     Bytes name = Bytes.utf8(key);
     recent.appendTombstone(name, revision, sub);
@@ -217,7 +218,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     statePublisher.publish(state(statePublisher.state().appliedIndex() + 1));
   }
 
-  /** Publishes so many revisions without events, all of them compacted at once. */
+  /** Publishes this many revisions without events, and compacts them immediately. */
   void skipAndCompact(long revisions) {
     State now = statePublisher.state();
     long newest = now.revision() + revisions;
@@ -232,13 +233,13 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
             now.store()));
   }
 
-  /** One revision with one put, published. */
+  /** Writes and publishes a revision with one put. */
   long putNow(String key, String value) {
     revision().put(key, value).publish();
     return revision;
   }
 
-  /** One revision with one deletion, published. */
+  /** Writes and publishes a revision with one deletion. */
   long deleteNow(String key) {
     revision().delete(key).publish();
     return revision;
@@ -264,7 +265,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     recent.flushed(recent.published().end());
   }
 
-  /** Makes the recent log drop all it can: it keeps the array that it writes to. */
+  /** Evicts as much as possible from the recent log. The array that is being written remains. */
   void forget() {
     String filler = "x".repeat(1_200_000);
     revision().put("~filler", filler).publish();

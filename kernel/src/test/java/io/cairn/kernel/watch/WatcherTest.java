@@ -28,7 +28,8 @@ final class WatcherTest {
     assertThat(watcher.copyNoted(Long.MAX_VALUE)).containsExactly(2);
   }
 
-  /** The stream's thread may be that fast, because the revision is published already. */
+  /** The revision is already published, so the stream's thread can send it before its second change
+   * is noted. */
   @Test
   void revisionSentBetweenTwoOfItsChangesIsNotNotedAgain() {
     watcher.begin(1);

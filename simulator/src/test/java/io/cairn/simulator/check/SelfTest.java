@@ -17,8 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Bad histories must be rejected by the checkers that they name, and their legal twins, which
- * differ in the lines that say so, accepted by all. The library is {@code histories/library.txt}.
+ * Each bad history names the checkers that must reject it. Its legal twin differs only in the
+ * marked lines, and every checker must accept the twin. The histories are in {@code
+ * histories/library.txt}.
  */
 final class SelfTest {
   private static final long CLUSTER = 7;

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 final class ChosenPartsTest {
   /**
-   * A fixture as an author of a consensus engine writes it for the conformance kit, without
-   * optional interfaces.
+   * A fixture without optional interfaces, such as the author of a consensus engine would write for
+   * the conformance kit.
    */
   public static final class PlainRaft implements ConsensusFixture {
     @Override

@@ -6,7 +6,8 @@ import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
 
 final class MutantsTest {
-  /** Builds plant only three bugs, so most patches would be found outdated long after a change. */
+  /** A build plants only three bugs. Without this test, an outdated patch could go unnoticed for a
+   * long time. */
   @Test
   void everyPatchFitsTheSources() throws Exception {
     new Mutants(new PrintStream(OutputStream.nullOutputStream())).requireFittingPatches();

@@ -12,8 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A batch of seeds, and planted bugs. {@code -Dcairn.simulation.seconds=n} sets how long the batch
- * takes, {@code -Dcairn.simulation.base=seed} which one it is; otherwise it is that of the run.
+ * Runs a batch of seeds and some planted bugs. {@code -Dcairn.simulation.seconds=n} sets the
+ * duration of the batch. {@code -Dcairn.simulation.base=seed} sets its base seed, which defaults to
+ * the seed of the test run.
  */
 final class SimulationIT {
   private final ByteArrayOutputStream shown = new ByteArrayOutputStream();

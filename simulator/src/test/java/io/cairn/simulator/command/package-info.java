@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands of the simulator as the profile ci runs them. */
+/** Tests of the simulator's commands, as the {@code ci} profile runs them. */
 @NullMarked
 package io.cairn.simulator.command;
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class RandomClusterTest {
   /**
-   * Members without pre-vote: a candidate was never told that its term was old, and candidates that
-   * could not win kept the one that could from campaigning.
+   * Regression seeds for members without pre-vote. They cover a candidate that never learns that
+   * its term is stale, and unelectable candidates that keep an electable member from campaigning.
    */
   private static final List<Long> SLOW_ELECTIONS = List.of(100007642L, 100083779L, 900098077L);
 

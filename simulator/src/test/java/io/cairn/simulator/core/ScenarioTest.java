@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The scenarios of {@code src/test/resources/scenarios}: the figures and rules of the Raft paper
  * and dissertation, and situations in which Raft implementations have gone wrong. {@code
- * -Dscenarios.rewrite=true} writes what was found into the files, to be reviewed as a difference.
+ * -Dscenarios.rewrite=true} writes the actual output into the files, for review as a diff.
  */
 final class ScenarioTest {
   static Stream<String> scenarios() throws IOException, URISyntaxException {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state of engines after the end of processes. */
+/** Tests of the state of an engine after its process exits. */
 @NullMarked
 package io.cairn.simulator.engines;
 

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A disk that loses data that is not durable, and a log on it. */
+/** Tests a disk that loses unsynced data, and a log stored on that disk. */
 final class SimulatedDiskTest {
   private static final SimulatedDisk.Health FAILING = new SimulatedDisk.Health(0, 0, 0, 10_000, 0);
 
@@ -127,7 +127,7 @@ final class SimulatedDiskTest {
   }
 
   /**
-   * Found by a simulation: the log considered data durable that was only in the machine's memory.
+   * The log must not treat data as durable if the data is only in the page cache.
    */
   @Test
   void logSurvivesPowerFailureAfterFailedSyncInEarlierRun() throws IOException {

@@ -73,7 +73,7 @@ final class LoneConsensus implements Consensus {
     lane.execute(this::drain);
   }
 
-  /** Applies the entries of the log; the last ones are those of {@code proposals}. */
+  /** Applies the entries of the log; the last entries belong to {@code proposals}. */
   private void apply(List<Proposal> proposals) {
     LoneLog entries = log;
     StateMachine fed = machine;
@@ -131,7 +131,7 @@ final class LoneConsensus implements Consensus {
     apply(taken);
   }
 
-  /** It never gets other members. */
+  /** This consensus never has other members. */
   @Override
   public void proposeChange(ConfigurationChange change, Proposal proposal) {
     proposal.dropped(DropReason.CHANGE_REFUSED);

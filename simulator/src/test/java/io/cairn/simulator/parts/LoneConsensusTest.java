@@ -3,7 +3,7 @@ package io.cairn.simulator.parts;
 
 import io.cairn.simulator.suite.SimulationConformance;
 
-/** A consensus that is not Raft, and offers nothing but its contract. */
+/** Simulates a non-Raft consensus that implements only the required contract. */
 final class LoneConsensusTest extends SimulationConformance {
   @Override
   protected Parts parts() {

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in one file that only grows. Each record has its length, a checksum, its term, its kind and
+ * A log in one append-only file. Each record has its length, a checksum, its term, its kind and
  * its content; a record with a wrong checksum is a torn write, and ends the log.
  */
 final class LoneLog {
@@ -23,10 +23,10 @@ final class LoneLog {
   private static final int HEADER_BYTES = Long.BYTES + 1;
   private static final byte COMMAND = 0;
 
-  /** The only change that a single member ever makes: its own beginning. */
+  /** The only membership change of a single member: adding itself as a voter. */
   private static final byte ADD_VOTER = 1;
 
-  /** Of entries; either a change or a payload. */
+  /** A log entry, which holds either a membership change or a payload. */
   record Item(long term, @Nullable ConfigurationChange change, @Nullable Bytes payload) {
     Bytes requirePayload() {
       Bytes present = payload;
@@ -41,7 +41,7 @@ final class LoneLog {
   private final List<Item> records = new ArrayList<>();
   private long end;
 
-  /** Of the bytes that come next. */
+  /** The number of entries at the end of {@link #records} that have not been written yet. */
   private int unwritten;
 
   private LoneLog(DiskFile file) {
@@ -82,7 +82,7 @@ final class LoneLog {
     file.sync();
   }
 
-  /** After a failed sync, the disk may return data that it will not keep. */
+  /** Rewrites the log. After a failed sync, reads may return data that is not durable. */
   private void writeAgain() throws IOException {
     ByteBuffer all = ByteBuffer.allocate((int) end);
     file.read(0, all);
@@ -131,13 +131,13 @@ final class LoneLog {
     return records.get((int) index - 1);
   }
 
-  /** Puts an entry behind the last one; {@link #sync} writes it. */
+  /** Appends an entry in memory. {@link #sync} writes it to the file. */
   void add(Item entry) {
     records.add(entry);
     unwritten++;
   }
 
-  /** Makes everything durable that was added. */
+  /** Makes all added entries durable. */
   void sync() throws IOException {
     for (Item entry : records.subList(records.size() - unwritten, records.size())) {
       ConfigurationChange change = entry.change();

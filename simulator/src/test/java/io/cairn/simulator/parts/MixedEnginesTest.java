@@ -15,7 +15,7 @@ import io.cairn.spi.storage.StorageBackend;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The durable engines of production in one cluster. */
+/** Runs the durable production engines together in one cluster. */
 @Tag("slow")
 final class MixedEnginesTest extends SimulationConformance {
   @Override

@@ -91,7 +91,7 @@ final class WrongEngine implements ForwardingEngine {
     }
   }
 
-  /** Goes on from one key to the next but one, once. */
+  /** A cursor that skips one key. */
   private static final class SkippingCursor implements ForwardingCursor {
     private static final int SKIPPED = 7;
 

@@ -8,7 +8,7 @@ import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import org.junit.jupiter.api.Test;
 
-/** The PostgreSQL engine keeps the consensus contract on a simulated database. */
+/** The PostgreSQL engine satisfies the consensus contract on a simulated database. */
 final class PostgresKitTest {
   @Test
   void engineKeepsEveryRuleThatAppliesToASharedLog() {

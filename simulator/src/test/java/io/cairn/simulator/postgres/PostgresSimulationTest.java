@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whole clusters on a simulated database keep their promises, and planted bugs of the journal are
+ * Whole clusters on a simulated database uphold their guarantees, and planted bugs in the journal
+ * are
  * found. {@code -Dcairn.postgres.seeds=n} runs more seeds.
  */
 final class PostgresSimulationTest {

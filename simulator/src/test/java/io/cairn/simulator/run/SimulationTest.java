@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole clusters under faults. */
 final class SimulationTest {
-  /** Few: the profile ci and the command {@code ci} run many. */
+  /** Returns only a few seeds. The {@code ci} profile and the {@code ci} command run many more. */
   static Stream<Long> seeds() {
     return RunSeeds.with(4);
   }
@@ -45,7 +45,8 @@ final class SimulationTest {
     assertThat(outcome.violations()).as("seed %s", seed).isEmpty();
   }
 
-  /** Each schedule once broke an invariant; its first line describes that. */
+  /** Each schedule is a regression test. Its first line describes the invariant violation that it
+   * covers. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("schedules")
   void formerFailuresStayFixed(String name) throws IOException, URISyntaxException {
@@ -132,7 +133,7 @@ final class SimulationTest {
     }
   }
 
-  /** The effect of hash maps and addresses differs between processes, not within one. */
+  /** Dependence on hash map order or memory addresses shows only across processes. */
   @Test
   void seedRepeatsRunInAnotherProcess() throws IOException, InterruptedException {
     List<String> seeds = List.of("3", "5", "9");
@@ -161,7 +162,7 @@ final class SimulationTest {
     assertThat(output.lines().toList()).isEqualTo(here);
   }
 
-  /** Salts of passwords and letters of tokens are random, but drawn from the seed. */
+  /** Password salts and tokens are random, but derived from the seed. */
   @Test
   void seedRepeatsRunWithUsers() {
     Plan plan = Swarm.shortPlan(4, 3).withUsers(true);
